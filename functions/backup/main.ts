@@ -3,7 +3,7 @@
  * as one container of the Job's pod.
  */
 import { existsSync, writeFileSync } from 'node:fs';
-import { checksumLiveData } from '../../src/backup/compare/checksum-command.ts';
+import { checksumLiveData } from '../../src/backup/compare/checksum-live-data-step.ts';
 import { compare } from '../../src/backup/compare/compare-restored-tables.ts';
 import { runBackupPreflight } from '../../src/backup/full/preflight.ts';
 import { upload } from '../../src/backup/full/upload.ts';

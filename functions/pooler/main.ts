@@ -1,7 +1,7 @@
 /** Entry point of the connection pooler, which runs for each Mysql that sets spec.pooler. */
 import { startPooler } from '../../src/pooler/pooler.ts';
 import { settingsFrom, statusPortFrom } from '../../src/pooler/settings-from-env.ts';
-import { send } from '../../src/runtime/http/send.ts';
+import { send } from '../../src/runtime/http/send-internal-request.ts';
 import { log } from '../../src/runtime/minimal-json-logger.ts';
 
 const HELP = `The pooler of mysql-operator: lets many clients share a few connections to the primary of a Mysql.

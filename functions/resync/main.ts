@@ -3,7 +3,7 @@
  * work, and logs a summary. It exits with 0 only if every list was read and every event was delivered.
  */
 
-import { refKey } from '../../src/api/names.ts';
+import { refKey } from '../../src/api/object-names-labels-and-ports.ts';
 import { resync } from '../../src/controller/resync/resync.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';
 import { credentialsFor } from '../../src/kubernetes/credentials.ts';

@@ -17,7 +17,7 @@ import type { Bucket } from '../../src/seed/check-bucket-for-newer-data.ts';
 import { readSourceLogin } from '../../src/seed/connect-to-source.ts';
 import { CopyFailed } from '../../src/seed/copy/copy-errors.ts';
 import { seed } from '../../src/seed/seed.ts';
-import { ServerSteps } from '../../src/seed/steps.ts';
+import { ServerSteps } from '../../src/seed/seed-job-step-implementations.ts';
 import { messageOf } from '../../src/util/error-message.ts';
 
 const HELP = `seed

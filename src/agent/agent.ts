@@ -2,9 +2,9 @@
 import { once } from 'node:events';
 import { checkUid } from './adapters/check-same-uid-as-mysqld.ts';
 import { clock } from './adapters/clock.ts';
-import { fileBackedStateIn } from './adapters/files.ts';
-import { LocalServer } from './adapters/local-sessions-and-status.ts';
-import { Tools } from './adapters/run-mysql-tools.ts';
+import { LocalServer } from './adapters/local-server-client.ts';
+import { fileBackedStateIn } from './adapters/pod-local-file-io.ts';
+import { Tools } from './adapters/run-tools-in-mysqld-container.ts';
 import type { AgentSettings } from './adapters/settings-from-env.ts';
 import type { PodContext } from './adapters/shared-dependencies.ts';
 import { agentTasksOf } from './task-list.ts';

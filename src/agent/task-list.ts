@@ -17,9 +17,12 @@ import { hangPort } from './adapters/hung-join-or-leave.ts';
 import { idlePort } from './adapters/idle-detection.ts';
 import { initSqlPort } from './adapters/init-sql/run-files-and-record-progress.ts';
 import { offlineModePort } from './adapters/leave-offline-mode.ts';
-import { peersPort } from './adapters/legacy/align-peer-zones-and-settings.ts';
-import { tenantsPort } from './adapters/legacy/lock-tenants.ts';
-import { awaitingRestartPort, transactionLimitPort } from './adapters/legacy/missing-settings.ts';
+import { tenantsPort } from './adapters/legacy/lock-tenant-accounts-on-follower.ts';
+import {
+  awaitingRestartPort,
+  transactionLimitPort,
+} from './adapters/legacy/settings-missing-from-option-files.ts';
+import { peersPort } from './adapters/legacy/sync-time-zones-and-function-trust.ts';
 import { pacingPort } from './adapters/loop-pacing-queries.ts';
 import { peerReachabilityPort } from './adapters/peer-reachability.ts';
 import { notifyPort } from './adapters/post-cloudevent.ts';
@@ -40,7 +43,7 @@ import { StatementCount } from './adapters/unlogged/count-suspect-statements.ts'
 import { evidencePort } from './adapters/unlogged/read-and-store-evidence.ts';
 import { writingProbeState } from './adapters/write-state-file-for-probes.ts';
 import { checkingRoot } from './tasks/accounts/check-root-login.ts';
-import { SystemPasswordRotation } from './tasks/accounts/password-rotation.ts';
+import { SystemPasswordRotation } from './tasks/accounts/rotate-system-account-passwords.ts';
 import { watchingUserPasswords } from './tasks/accounts/watch-passwords-and-warm-cache.ts';
 import { closingStaleReaders } from './tasks/applier/disconnect-stale-readers.ts';
 import { watchingApplier } from './tasks/applier/monitor-lag-and-unblock.ts';
@@ -53,15 +56,15 @@ import { schedulingReplicationChecks } from './tasks/follow/schedule-replication
 import { watchingIdle } from './tasks/idle-detection.ts';
 import { runningInitSql } from './tasks/init-sql/schedule-and-report.ts';
 import { reservingConnection } from './tasks/keep-one-connection-free.ts';
-import { recoveringFromFailedInitFile } from './tasks/leave-offline-mode.ts';
-import { aligningPeers } from './tasks/legacy/align-peer-zones-and-settings.ts';
-import { lockingTenants } from './tasks/legacy/lock-tenants.ts';
-import { limitingTransactions } from './tasks/legacy/lower-transaction-size-limit.ts';
+import { limitingTransactions } from './tasks/legacy/fit-transaction-limit-to-memory.ts';
+import { lockingTenants } from './tasks/legacy/lock-tenant-accounts-on-follower.ts';
 import { reportingAwaitedRestart } from './tasks/legacy/report-settings-awaiting-restart.ts';
+import { aligningPeers } from './tasks/legacy/sync-time-zones-and-function-trust.ts';
 import { pacing } from './tasks/loop-pacing.ts';
 import { notifying } from './tasks/notify-reconciler.ts';
 import { testingPeerReachability } from './tasks/peer-reachability.ts';
 import type { Publisher } from './tasks/publish-values-for-reconciler.ts';
+import { recoveringFromFailedInitFile } from './tasks/recover-from-failed-init-file.ts';
 import { relabellingPodsOnElection } from './tasks/relabel-pods-on-election.ts';
 import { reloadingTls } from './tasks/reload-tls-certificate.ts';
 import { reportingCrashes } from './tasks/report-mysqld-crashes.ts';

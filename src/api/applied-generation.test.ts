@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aCluster } from '../../test/support/cluster.ts';
 import { isOlderThan, withGeneration } from './applied-generation.ts';
-import { ANNOTATION } from './names.ts';
+import { ANNOTATION } from './object-names-labels-and-ports.ts';
 
 const at = (generation: number, uid = 'mysql-uid') => {
   const { mysql } = aCluster().observed();

@@ -7,7 +7,7 @@
  */
 import { controllerOf, type KubernetesObject } from './kubernetes-object.ts';
 import type { Mysql } from './mysql.ts';
-import { ANNOTATION } from './names.ts';
+import { ANNOTATION } from './object-names-labels-and-ports.ts';
 
 /**
  * Returns the object annotated with the Mysql's generation. The annotation is written whenever the object is

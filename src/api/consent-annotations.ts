@@ -4,7 +4,7 @@
  */
 import { hash } from 'node:crypto';
 import type { Mysql, MysqlStatus } from './mysql.ts';
-import { ANNOTATION } from './names.ts';
+import { ANNOTATION } from './object-names-labels-and-ports.ts';
 
 export const REQUESTS = [
   ANNOTATION.acceptDataLoss,

@@ -5,7 +5,7 @@
 import { hash } from 'node:crypto';
 import type { MysqlDatabaseSpec, MysqlDatabaseStatus } from './database.generated.ts';
 import type { Condition, Mysql } from './mysql.ts';
-import type { MysqlRef } from './names.ts';
+import type { MysqlRef } from './object-names-labels-and-ports.ts';
 
 export type { MysqlDatabaseSpec, MysqlDatabaseStatus } from './database.generated.ts';
 

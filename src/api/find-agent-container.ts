@@ -1,6 +1,6 @@
 /** Finds the agent's container in a member's pod. */
 import type { Container, PodSpec } from 'kubernetes-types/core/v1.d.ts';
-import { AGENT_CONTAINER, AGENT_TOKEN_VOLUME } from './names.ts';
+import { AGENT_CONTAINER, AGENT_TOKEN_VOLUME } from './object-names-labels-and-ports.ts';
 
 /**
  * Returns the agent's container. The name alone does not identify it: if a user's container has the same

@@ -6,7 +6,7 @@
 import { abbreviateList } from '../util/abbreviate-list.ts';
 import { openRequestValue } from './consent-annotations.ts';
 import type { Mysql, MysqlStatus } from './mysql.ts';
-import { ANNOTATION, LOST_SOURCE } from './names.ts';
+import { ANNOTATION, LOST_SOURCE } from './object-names-labels-and-ports.ts';
 
 export const isSourceDeclaredLost = (mysql: Mysql): boolean =>
   (openRequestValue(mysql, ANNOTATION.acceptDataLoss) ?? '')

@@ -4,7 +4,7 @@
  */
 import type { ContainerStatus, Pod } from 'kubernetes-types/core/v1.d.ts';
 import { agentContainerOf } from './find-agent-container.ts';
-import { ANNOTATION } from './names.ts';
+import { ANNOTATION } from './object-names-labels-and-ports.ts';
 
 /**
  * The record of an in-place change of the agent's image. It is written as a pod annotation, in the same

@@ -4,7 +4,7 @@
  */
 import type { KubernetesObject } from './kubernetes-object.ts';
 import { conditionOf, type Mysql } from './mysql.ts';
-import { ANNOTATION } from './names.ts';
+import { ANNOTATION } from './object-names-labels-and-ports.ts';
 
 const PHASES = ['FallingAsleep', 'Asleep', 'Waking'] as const;
 

@@ -3,7 +3,7 @@ import type { Action } from './actions/action.ts';
 import { type Applied, apply } from './apply/apply.ts';
 import { decide } from './decide/decide.ts';
 import { factsOf } from './facts/facts.ts';
-import { pollBootstrapUntilWritable } from './observe/wait-for-primary.ts';
+import { pollBootstrapUntilWritable } from './observe/poll-bootstrap-until-writable.ts';
 import type { Decided } from './observe-and-decide.ts';
 import type { ReconcileDependencies } from './reconcile-dependencies.ts';
 

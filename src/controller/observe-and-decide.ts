@@ -3,7 +3,7 @@
  * rules for when cached objects and partial member reports are good enough, and when to read again.
  */
 import type { Mysql } from '../api/mysql.ts';
-import type { MysqlRef } from '../api/names.ts';
+import type { MysqlRef } from '../api/object-names-labels-and-ports.ts';
 import { decide } from './decide/decide.ts';
 import type { Decision } from './decide/decision.ts';
 import { type Facts, factsOf } from './facts/facts.ts';

@@ -1,5 +1,5 @@
 /** The interfaces through which a reconcile reaches Kubernetes, the members and the clock. */
-import type { Pause } from './observe/wait-for-primary.ts';
+import type { Pause } from './observe/poll-bootstrap-until-writable.ts';
 import type { TenantPorts } from './tenants/reconcile.ts';
 
 export interface ReconcileDependencies extends TenantPorts {

@@ -6,7 +6,14 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { editObject } from '../../test/support/hands.ts';
 import { aStage, REF, type Stage } from '../../test/support/stage.ts';
-import { ANNOTATION, API_VERSION, agentName, claimName, KIND, LABEL } from '../api/names.ts';
+import {
+  ANNOTATION,
+  API_VERSION,
+  agentName,
+  claimName,
+  KIND,
+  LABEL,
+} from '../api/object-names-labels-and-ports.ts';
 import { groupName } from './desired/credentials-secret.ts';
 
 const LOST = [1, 2];

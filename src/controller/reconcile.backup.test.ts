@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { deleteObject, runNow } from '../../test/support/hands.ts';
 import { aConvergedStage, aStage, isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
-import { ANNOTATION, API_VERSION, claimName, KIND } from '../api/names.ts';
+import { ANNOTATION, API_VERSION, claimName, KIND } from '../api/object-names-labels-and-ports.ts';
 import { archive as bringLog } from '../backup/archiver/run.ts';
 import { simulatedArchiverPorts } from '../dev/fakes/archiver-binlog-source.ts';
 import { withoutMarkers } from '../mysql/group/timeline-marker-gtids.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { stillHeld } from '../../test/support/garbage.ts';
 import { aConvergedStage, isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
-import { LABEL } from '../api/names.ts';
+import { LABEL } from '../api/object-names-labels-and-ports.ts';
 import { ObjectCache } from './observe/object-cache.ts';
 import { reconcile } from './reconcile.ts';
 

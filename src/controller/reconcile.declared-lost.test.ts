@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aConvergedStage, REF, type Stage } from '../../test/support/stage.ts';
-import { ANNOTATION, API_VERSION, KIND } from '../api/names.ts';
+import { ANNOTATION, API_VERSION, KIND } from '../api/object-names-labels-and-ports.ts';
 import { groupName } from './desired/credentials-secret.ts';
 
 const kindOf = ({ cluster: { api } }: Stage) => api.kindOf(API_VERSION, KIND);

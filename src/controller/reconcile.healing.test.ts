@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { applyMysql } from '../../test/support/hands.ts';
 import { aConvergedStage, REF, type Stage } from '../../test/support/stage.ts';
-import { ANNOTATION } from '../api/names.ts';
+import { ANNOTATION } from '../api/object-names-labels-and-ports.ts';
 import { groupName } from './desired/credentials-secret.ts';
 
 const GROUP = groupName(REF.namespace, REF.name);

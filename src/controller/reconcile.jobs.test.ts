@@ -4,7 +4,7 @@ import { pino } from 'pino';
 import { deleteObject, editObject, runNow } from '../../test/support/hands.ts';
 import { aConvergedStage, aStage, REF, type Stage, signal } from '../../test/support/stage.ts';
 import { conditionOf, type MysqlSpec, type MysqlStatus } from '../api/mysql.ts';
-import { ANNOTATION, API_VERSION, claimName, KIND } from '../api/names.ts';
+import { ANNOTATION, API_VERSION, claimName, KIND } from '../api/object-names-labels-and-ports.ts';
 import { recordEvent } from '../dev/fakes/kubernetes/controllers/record-event.ts';
 import { type JsonObject, nameOf, uidOf } from '../dev/fakes/kubernetes/index.ts';
 import { startServer } from '../runtime/server/start.ts';

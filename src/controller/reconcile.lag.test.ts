@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { condition } from '../../test/support/protected.ts';
 import { aConvergedStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
-import { LABEL } from '../api/names.ts';
+import { LABEL } from '../api/object-names-labels-and-ports.ts';
 
 const readers = (stage: Stage) =>
   [0, 1, 2].filter((one) => stage.live('Pod', `db-${one}`).metadata.labels[LABEL.reads]);

@@ -9,7 +9,7 @@ import { doubtOf } from '../../test/support/doubt.ts';
 import { aRun } from '../../test/support/jobs.ts';
 import { aConvergedStage, REF, signal } from '../../test/support/stage.ts';
 import type { MysqlSpec } from '../api/mysql.ts';
-import { jobSelector, LABEL } from '../api/names.ts';
+import { jobSelector, LABEL } from '../api/object-names-labels-and-ports.ts';
 import type { Cluster } from '../kubernetes/client-interface.ts';
 import { decide } from './decide/decide.ts';
 import type { JobKind } from './desired/job-step-types.ts';

@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import { deleteObject } from '../../test/support/hands.ts';
 import { aConvergedStage, aStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
 import { agentContainerOf } from '../api/find-agent-container.ts';
-import { ANNOTATION, FIELD_MANAGER } from '../api/names.ts';
+import { ANNOTATION, FIELD_MANAGER } from '../api/object-names-labels-and-ports.ts';
 
 const CONFIG = { ...REF, name: 'db-config' };
 const PODS = ['db-0', 'db-1', 'db-2'];

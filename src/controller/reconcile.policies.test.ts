@@ -6,7 +6,12 @@ import { parse } from 'yaml';
 import { aMysql, someSettings } from '../../test/support/settings.ts';
 import { aConvergedStage, aStage, isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
 import type { MysqlSpec } from '../api/mysql.ts';
-import { POOLER_STATUS_PORT, type PodKind, SQL_PORT, selectorLabels } from '../api/names.ts';
+import {
+  POOLER_STATUS_PORT,
+  type PodKind,
+  SQL_PORT,
+  selectorLabels,
+} from '../api/object-names-labels-and-ports.ts';
 import { nameOf } from '../dev/fakes/kubernetes/index.ts';
 import { identityOf } from '../kubernetes/client-interface.ts';
 import { networkPolicy } from './desired/network-policies.ts';

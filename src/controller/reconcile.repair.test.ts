@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aConvergedStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
-import { LABEL } from '../api/names.ts';
+import { LABEL } from '../api/object-names-labels-and-ports.ts';
 
 /** Makes the change, reconciles until the cluster has converged, and returns the writes. */
 async function writesAfter(stage: Stage, change: () => void): Promise<string[]> {

@@ -6,7 +6,7 @@ import { deleteObject, editObject } from '../../test/support/hands.ts';
 import { condition, until, write } from '../../test/support/protected.ts';
 import { aStage, isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
 import type { MysqlSpec } from '../api/mysql.ts';
-import { ANNOTATION, API_VERSION, KIND, LABEL } from '../api/names.ts';
+import { ANNOTATION, API_VERSION, KIND, LABEL } from '../api/object-names-labels-and-ports.ts';
 import { archive } from '../backup/archiver/run.ts';
 import { archiverStatusOn } from '../backup/status/archiver-status.ts';
 import { simulatedArchiverPorts } from '../dev/fakes/archiver-binlog-source.ts';

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { GROUP_NAME } from '../../test/contract/group.ts';
 import { aConvergedStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
 import { conditionOf } from '../api/mysql.ts';
-import { LABEL } from '../api/names.ts';
+import { LABEL } from '../api/object-names-labels-and-ports.ts';
 
 const WORDS = 'Unable to bind to the port';
 const MINUTE = 60_000;

@@ -4,15 +4,15 @@
  * A reconcile is level-triggered: it does not know which event caused it, and it writes nothing when the
  * Mysql has converged. After a crash at any point, the next reconcile decides again from what it finds.
  */
-import type { MysqlRef } from '../api/names.ts';
+import type { MysqlRef } from '../api/object-names-labels-and-ports.ts';
 import type { Failure } from '../errors.ts';
 import { applyDecision } from './apply-decision.ts';
-import { pollForChangesSince } from './observe/poll-members.ts';
+import { pollForChangesSince } from './observe/poll-members-for-changes.ts';
 import { observeAndDecide, updateCache } from './observe-and-decide.ts';
 import type { ReconcileDependencies } from './reconcile-dependencies.ts';
 import { planRequeue } from './requeue-plan.ts';
 import type { ReconcileResult } from './result.ts';
-import { runFinalWrites } from './writes-after-actions.ts';
+import { runFinalWrites } from './status-and-other-final-writes.ts';
 
 const GONE: ReconcileResult = {
   state: 'Gone',

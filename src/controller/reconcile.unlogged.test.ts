@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { applyMysql } from '../../test/support/hands.ts';
 import { aProtectedStage, condition, STORE, until } from '../../test/support/protected.ts';
 import { aConvergedStage, REF, type Stage } from '../../test/support/stage.ts';
-import { ANNOTATION } from '../api/names.ts';
+import { ANNOTATION } from '../api/object-names-labels-and-ports.ts';
 
 const load = (stage: Stage, ordinal: number, ...tables: string[]) =>
   stage.cluster.model.writeUnlogged(stage.server(ordinal), ...tables);

@@ -9,7 +9,7 @@ import { aStage, REF, type Stage } from '../../test/support/stage.ts';
 import { asRestored, type Item, inOrder, isBackedUp } from '../../test/support/velero.ts';
 import { currentReadyCondition } from '../api/database.ts';
 import type { MysqlSpec } from '../api/mysql.ts';
-import { ANNOTATION, API_VERSION, DATABASE_KIND, KIND } from '../api/names.ts';
+import { ANNOTATION, API_VERSION, DATABASE_KIND, KIND } from '../api/object-names-labels-and-ports.ts';
 import { SECRET_KEY, textIn } from '../api/secret-keys-and-values.ts';
 import { RESTORE_LABEL } from '../api/velero-labels.ts';
 import { modelledTenants } from '../dev/fakes/mysql/index.ts';

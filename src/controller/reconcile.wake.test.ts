@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { until } from '../../test/support/protected.ts';
 import { aConvergedStage, REF, type Stage } from '../../test/support/stage.ts';
-import { LABEL } from '../api/names.ts';
+import { LABEL } from '../api/object-names-labels-and-ports.ts';
 import { Retryable } from '../errors.ts';
 
 const roles = (stage: Stage) =>

@@ -7,7 +7,7 @@ import { randomInt } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import type { Mysql } from '../api/mysql.ts';
-import { type MysqlRef, refKey, refOf } from '../api/names.ts';
+import { type MysqlRef, refKey, refOf } from '../api/object-names-labels-and-ports.ts';
 import type { Cluster } from '../kubernetes/client-interface.ts';
 import { readScripts } from '../mysql/load-and-minify-scripts.ts';
 import type { Members } from '../mysql/members-interface.ts';
@@ -28,7 +28,7 @@ import { type QueryRestoreProgress, queryRestoreProgress } from './observe/resto
 import { reconcile } from './reconcile.ts';
 import type { ReconcileResult } from './result.ts';
 import { enqueueMissedEdits } from './resync/missed-events.ts';
-import { enqueueMysqlsWithChangedTenants } from './tenants/enqueue-changed-mysqls.ts';
+import { enqueueMysqlsWithChangedTenants } from './tenants/enqueue-mysqls-with-changed-tenants.ts';
 
 export interface ReconcilerOptions {
   readonly config: Config;

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import { aCluster, gtids, settings } from '../../test/support/cluster.ts';
-import { ANNOTATION } from '../api/names.ts';
+import { ANNOTATION } from '../api/object-names-labels-and-ports.ts';
 import { SECRET_KEY, valueIn } from '../api/secret-keys-and-values.ts';
 import { followerGroupName, promotionGtidUuid } from '../mysql/group/follower-group-uuids.ts';
 import { decide } from './decide/decide.ts';

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aConvergedStage, aStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
-import { ensureAbsentRequestIds } from '../api/drop-requests.ts';
+import { ensureAbsentRequestIds } from '../api/ensure-absent-requests.ts';
 import type { Mysql } from '../api/mysql.ts';
 import { conditionOf } from '../api/mysql.ts';
 import { dropIdOf } from '../mysql/accounts/database-incarnations.ts';

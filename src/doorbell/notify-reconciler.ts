@@ -2,7 +2,7 @@
 
 import { eventHeaders } from '../runtime/event/headers.ts';
 import { NOTIFICATION } from '../runtime/event/route-to-mysql.ts';
-import { type HttpRequest, send } from '../runtime/http/send.ts';
+import { type HttpRequest, send } from '../runtime/http/send-internal-request.ts';
 import type { DoorbellSettings } from './settings-from-env.ts';
 
 /** The timeout of a notification. It allows for a cold start of the reconciler. */

@@ -2,7 +2,7 @@
  * Reads the doorbell's settings from its environment. The operator sets these variables
  * (src/controller/features/sleep/desired-doorbell.ts); users do not.
  */
-import { DOORBELL_PORT, SQL_PORT } from '../api/names.ts';
+import { DOORBELL_PORT, SQL_PORT } from '../api/object-names-labels-and-ports.ts';
 
 export interface Address {
   readonly host: string;

@@ -2,7 +2,7 @@
 import type { Event as CoreEvent } from 'kubernetes-types/core/v1.d.ts';
 import type { MysqlDatabase } from '../api/database.ts';
 import type { Mysql } from '../api/mysql.ts';
-import { API_VERSION, FIELD_MANAGER, KIND } from '../api/names.ts';
+import { API_VERSION, FIELD_MANAGER, KIND } from '../api/object-names-labels-and-ports.ts';
 import { Permanent, Retryable } from '../errors.ts';
 import type {
   Cluster,

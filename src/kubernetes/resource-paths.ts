@@ -1,5 +1,5 @@
 /** The API version and the URL paths of each kind, as given in the Kubernetes API reference. */
-import { API_VERSION, DATABASE_PLURAL, PLURAL } from '../api/names.ts';
+import { API_VERSION, DATABASE_PLURAL, PLURAL } from '../api/object-names-labels-and-ports.ts';
 import type { Kind } from './client-interface.ts';
 
 interface Resource {

@@ -2,7 +2,7 @@
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import type { Live } from '../api/kubernetes-object.ts';
 import type { Mysql } from '../api/mysql.ts';
-import { certificateName, parsePodName, podHost, refOf } from '../api/names.ts';
+import { certificateName, parsePodName, podHost, refOf } from '../api/object-names-labels-and-ports.ts';
 import type { Member } from './members-interface.ts';
 import { canReloadCertificate } from './upgrade-paths.ts';
 

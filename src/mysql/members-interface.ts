@@ -9,8 +9,8 @@
  */
 
 import type { HeldLock } from './activity/describe-lock-holders.ts';
-import type { Activity } from './activity/describe-session-activity.ts';
-import type { EndSessionsResult } from './activity/end-overdue-sessions.ts';
+import type { Activity } from './activity/describe-work-delaying-switchover.ts';
+import type { EndSessionsResult } from './activity/kill-overdue-switchover-blockers.ts';
 import type { GraceWait, PlannedChange } from './activity/session-grace-period.ts';
 import type { ServerEvidence } from './agent-protocol/unlogged-writes-codecs.ts';
 import type { Blocker } from './agent-protocol/write-blocker-reasons.ts';

@@ -1,7 +1,7 @@
 /** Lists the MysqlDatabases that refer to a Mysql, as far as the user's permissions allow. */
 import { type MysqlDatabase, mysqlOf } from '../api/database.ts';
 import type { Mysql } from '../api/mysql.ts';
-import { DATABASE_PLURAL, GROUP, refKey, refOf } from '../api/names.ts';
+import { DATABASE_PLURAL, GROUP, refKey, refOf } from '../api/object-names-labels-and-ports.ts';
 import { CommandError, Forbidden, type Kubectl, lacksKind } from './client/kubectl.ts';
 
 /**

@@ -5,7 +5,7 @@
 import type { Node, Pod } from 'kubernetes-types/core/v1.d.ts';
 import type { StorageClass } from 'kubernetes-types/storage/v1.d.ts';
 import type { Mysql } from '../api/mysql.ts';
-import { LABEL, podName } from '../api/names.ts';
+import { LABEL, podName } from '../api/object-names-labels-and-ports.ts';
 import { CommandError, Forbidden, type Kubectl, lacksKind } from './client/kubectl.ts';
 
 /** The result of a list request: the objects, or the reason why they could not be read. */

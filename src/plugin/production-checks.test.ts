@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { parseAllDocuments } from 'yaml';
 import type { Mysql } from '../api/mysql.ts';
-import { AGENT_CONTAINER, AGENT_TOKEN_VOLUME } from '../api/names.ts';
+import { AGENT_CONTAINER, AGENT_TOKEN_VOLUME } from '../api/object-names-labels-and-ports.ts';
 import type { ProductionFacts } from './production-check-inputs.ts';
 import { exitStatusOf, runProductionChecks } from './production-checks.ts';
 

@@ -6,7 +6,7 @@ import type { StorageClass } from 'kubernetes-types/storage/v1.d.ts';
 import type { RestartItem } from '../api/features-awaiting-restart.ts';
 import { agentContainerOf } from '../api/find-agent-container.ts';
 import { conditionOf, type MysqlSpec, scratchClassOf } from '../api/mysql.ts';
-import { verifyName } from '../api/names.ts';
+import { verifyName } from '../api/object-names-labels-and-ports.ts';
 import { traitsOf } from '../api/state-traits.ts';
 import { timestamp } from '../api/timestamp.ts';
 import { nextRun } from '../backup/status/next-cron-run.ts';

@@ -9,7 +9,7 @@ import {
   type ReportedComparison,
 } from '../api/follower-promotion.ts';
 import { conditionOf, type Mysql } from '../api/mysql.ts';
-import { NOT_COMPARED, restoreName } from '../api/names.ts';
+import { NOT_COMPARED, restoreName } from '../api/object-names-labels-and-ports.ts';
 import type { State } from '../api/reasons.ts';
 import { stateMessageOf } from './poll-until-done.ts';
 

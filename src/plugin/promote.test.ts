@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { beforeEach, mock, test } from 'node:test';
 import { requestId } from '../api/consent-annotations.ts';
 import type { Mysql } from '../api/mysql.ts';
-import { ANNOTATION } from '../api/names.ts';
+import { ANNOTATION } from '../api/object-names-labels-and-ports.ts';
 import { promote } from './promote.ts';
 import { obstacleInComparison, obstacleInState } from './promote-obstacles.ts';
 

@@ -6,7 +6,7 @@
 import { recordedRequest, withUnusedSuffix } from '../api/consent-annotations.ts';
 import { acceptedDifferences, isToBePromoted, remarksAfterPromotion } from '../api/follower-promotion.ts';
 import { conditionOf, isPromoted, type Mysql } from '../api/mysql.ts';
-import { ANNOTATION, NOT_COMPARED } from '../api/names.ts';
+import { ANNOTATION, NOT_COMPARED } from '../api/object-names-labels-and-ports.ts';
 import { CommandError, type Kubectl } from './client/kubectl.ts';
 import { stateMessageOf, waitFor } from './poll-until-done.ts';
 import {

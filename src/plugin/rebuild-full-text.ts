@@ -5,13 +5,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isFollower, type Mysql } from '../api/mysql.ts';
 import { fromHex, toHex } from '../mysql/agent-protocol/hex.ts';
-import { FULL_TEXT_INDEXES } from '../mysql/full-text/list-tables.ts';
+import { FULL_TEXT_INDEXES } from '../mysql/full-text/list-tables-during-restore.ts';
 import {
   needsRebuild,
   REBUILD_SESSION,
   rebuildTableSql,
   setStopwordsSql,
-} from '../mysql/full-text/rebuild.ts';
+} from '../mysql/full-text/rebuild-index-statements.ts';
 import {
   READ_STOPWORDS,
   SERVER_STOPWORDS,

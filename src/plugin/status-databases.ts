@@ -1,7 +1,7 @@
 /** The section on MysqlDatabases in the output of `kubectl mysql status NAME`. */
 import { currentReadyCondition } from '../api/database.ts';
 import type { Mysql } from '../api/mysql.ts';
-import { refKey } from '../api/names.ts';
+import { refKey } from '../api/object-names-labels-and-ports.ts';
 import type { Databases } from './list-mysql-databases.ts';
 import type { Paint } from './terminal-format.ts';
 

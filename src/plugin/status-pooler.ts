@@ -4,7 +4,7 @@
  */
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../api/mysql.ts';
-import { LABEL, POOLER_CONTAINER } from '../api/names.ts';
+import { LABEL, POOLER_CONTAINER } from '../api/object-names-labels-and-ports.ts';
 import { PIN_REASONS, type PoolerReport, WAIT_CAUSES } from '../api/pooler-report.ts';
 import { CommandError, type Kubectl } from './client/kubectl.ts';
 import type { Paint } from './terminal-format.ts';

@@ -5,12 +5,12 @@
 import type { Job } from 'kubernetes-types/batch/v1.d.ts';
 import type { Event } from 'kubernetes-types/core/v1.d.ts';
 import { conditionOf, isArchived, type Mysql } from '../api/mysql.ts';
-import { backupName, LABEL, parsePodName, podName } from '../api/names.ts';
+import { backupName, LABEL, parsePodName, podName } from '../api/object-names-labels-and-ports.ts';
 import type { QueryLog } from '../mysql/config/query-log-limits.ts';
 import { check } from './check-operator.ts';
-import { compareMembers, describeComparison } from './checksum.ts';
 import { CommandError, type Kubectl, Missing } from './client/kubectl.ts';
 import { CLIENT_WRAPPER } from './client/sql-session.ts';
+import { compareMembers, describeComparison } from './compare-member-checksums.ts';
 import { exportDump } from './dump/export/export.ts';
 import { importDump } from './dump/import/import.ts';
 import { databasesOf } from './list-mysql-databases.ts';

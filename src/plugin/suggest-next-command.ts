@@ -6,7 +6,7 @@
 import { withUnusedSuffix } from '../api/consent-annotations.ts';
 import type { MemberStatus, Mysql } from '../api/mysql.ts';
 import { conditionOf } from '../api/mysql.ts';
-import { ANNOTATION, LABEL, restoreName } from '../api/names.ts';
+import { ANNOTATION, LABEL, restoreName } from '../api/object-names-labels-and-ports.ts';
 
 type Advice = (mysql: Mysql, name: string) => string | undefined;
 

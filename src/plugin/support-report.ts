@@ -9,7 +9,7 @@ import { createGzip } from 'node:zlib';
 import type { Pod, Secret } from 'kubernetes-types/core/v1.d.ts';
 import { pack } from 'tar-stream';
 import type { Mysql } from '../api/mysql.ts';
-import { AGENT_CONTAINER, LABEL, SERVER_CONTAINER } from '../api/names.ts';
+import { AGENT_CONTAINER, LABEL, SERVER_CONTAINER } from '../api/object-names-labels-and-ports.ts';
 import { CommandError, type Kubectl } from './client/kubectl.ts';
 import { DATABASE_RESOURCE, databasesOf } from './list-mysql-databases.ts';
 import { shareableLog, withRedactedMessages } from './redact-logs.ts';

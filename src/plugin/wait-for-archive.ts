@@ -5,7 +5,7 @@
 import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
 import type { Live } from '../api/kubernetes-object.ts';
 import { conditionOf, isArchived, type Mysql } from '../api/mysql.ts';
-import { backupName } from '../api/names.ts';
+import { backupName } from '../api/object-names-labels-and-ports.ts';
 import { millisOf } from '../api/timestamp.ts';
 import { archiverStatusOn } from '../backup/status/archiver-status.ts';
 import type { Kubectl } from './client/kubectl.ts';

@@ -3,7 +3,7 @@
  * the proxy (the doorbell) that wakes a Mysql for ordinary clients.
  */
 import type { Mysql } from '../api/mysql.ts';
-import { ANNOTATION } from '../api/names.ts';
+import { ANNOTATION } from '../api/object-names-labels-and-ports.ts';
 import type { Kubectl } from './client/kubectl.ts';
 import { stateMessageOf, waitFor } from './poll-until-done.ts';
 

@@ -2,7 +2,7 @@
  * Reads the pooler's settings from its environment. The operator sets these variables
  * (src/controller/features/pooler/desired-pod.ts); users do not.
  */
-import { POOLER_STATUS_PORT, SQL_PORT } from '../api/names.ts';
+import { POOLER_STATUS_PORT, SQL_PORT } from '../api/object-names-labels-and-ports.ts';
 import { POOLER_KEY } from '../api/secret-keys-and-values.ts';
 import { type Address, addressIn, requiredIn } from '../doorbell/settings-from-env.ts';
 

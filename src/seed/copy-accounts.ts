@@ -5,7 +5,11 @@
  */
 
 import { fromHex, toHex } from '../mysql/agent-protocol/hex.ts';
-import { PASSWORD_PLUGINS, USER_ACCOUNTS, USER_ROUTINES } from '../mysql/source/cloud-providers.ts';
+import {
+  PASSWORD_PLUGINS,
+  USER_ACCOUNTS,
+  USER_ROUTINES,
+} from '../mysql/source/cloud-provider-accounts-and-schemas.ts';
 import {
   lockTenantAccountsSql,
   readTenantAccountNames,

@@ -5,7 +5,7 @@ import {
   alterEventPrefixQuery,
   EVENT_FINGERPRINT,
   EVENT_SESSION,
-} from '../mysql/enabled-scheduled-events-sql.ts';
+} from '../mysql/enabled-events-table-sql.ts';
 import { QUERY_TIMEOUT_MS, type Queryable } from '../mysql/sql/queryable.ts';
 import { quoteText } from '../mysql/sql/quote.ts';
 

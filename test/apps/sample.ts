@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import { conditionOf, type Mysql } from '../../src/api/mysql.ts';
-import { API_VERSION, KIND } from '../../src/api/names.ts';
+import { API_VERSION, KIND } from '../../src/api/object-names-labels-and-ports.ts';
 import { kubeconfigCredentials } from '../../src/kubernetes/credentials.ts';
 import { type Request, type Send, sender } from '../../src/kubernetes/request.ts';
 import { Start } from '../mysqld/support/start.ts';

@@ -3,7 +3,7 @@ import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type MysqlRef, parsePodName } from '../../src/api/names.ts';
+import { type MysqlRef, parsePodName } from '../../src/api/object-names-labels-and-ports.ts';
 import { reconcile } from '../../src/controller/reconcile.ts';
 import type { ReconcileDependencies } from '../../src/controller/reconcile-dependencies.ts';
 import type { EmbeddedCluster } from '../../src/dev/fakes/embedded-cluster.ts';

@@ -5,7 +5,7 @@
 import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import { createSecureContext, type SecureContext } from 'node:tls';
-import { SQL_PORT } from '../../src/api/names.ts';
+import { SQL_PORT } from '../../src/api/object-names-labels-and-ports.ts';
 import type { Access, Member } from '../../src/mysql/members-interface.ts';
 import { DistantMembers, type Reply } from '../simulation/soak/members.ts';
 import { serveConnection } from '../support/mysql-wire.ts';

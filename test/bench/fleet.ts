@@ -4,7 +4,7 @@ import { open, readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { conditionOf, type Mysql } from '../../src/api/mysql.ts';
-import { API_VERSION, KIND, type MysqlRef, refKey } from '../../src/api/names.ts';
+import { API_VERSION, KIND, type MysqlRef, refKey } from '../../src/api/object-names-labels-and-ports.ts';
 import { EventSources } from '../../src/dev/fakes/event-sources.ts';
 import { bundleWithCodeCaches } from '../../src/tools/build/bundle-with-code-caches.ts';
 import { Misused, runScriptCli, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';

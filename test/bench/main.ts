@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { readServiceName, refKey } from '../../src/api/names.ts';
+import { readServiceName, refKey } from '../../src/api/object-names-labels-and-ports.ts';
 import { selfSigned } from '../../src/tools/build/self-signed-certificate.ts';
 import { Misused, runScriptCli, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
 import { deleteObject } from '../support/hands.ts';

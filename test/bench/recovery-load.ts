@@ -3,7 +3,7 @@
 import { copyFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { ANNOTATION } from '../../src/api/names.ts';
+import { ANNOTATION } from '../../src/api/object-names-labels-and-ports.ts';
 import { parseArchiverStatus } from '../../src/backup/status/archiver-status.ts';
 import { textAt } from '../../src/dev/fakes/kubernetes/index.ts';
 import { contains, type GtidSet, parseGtidSet } from '../../src/mysql/gtid.ts';

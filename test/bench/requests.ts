@@ -1,5 +1,5 @@
 /** Counts the requests to the API server for one reconcile, for a new Mysql and for a failover. */
-import { refKey } from '../../src/api/names.ts';
+import { refKey } from '../../src/api/object-names-labels-and-ports.ts';
 import { notify } from '../integration/function/server.ts';
 import { aWorld, mysqlYaml } from '../integration/function/world.ts';
 

@@ -3,7 +3,7 @@
  * runtime. That share is the difference to the same node before the members were there.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import { API_VERSION, KIND } from '../../src/api/names.ts';
+import { API_VERSION, KIND } from '../../src/api/object-names-labels-and-ports.ts';
 import { kubectl, kubectlWith } from '../e2e/support/kubectl.ts';
 import { asleep } from '../e2e/support/operator.ts';
 import { onNode } from '../e2e/support/tools.ts';

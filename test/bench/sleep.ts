@@ -1,5 +1,5 @@
 /** How long a client waits for a sleeping Mysql while the function is at zero, where that time goes, and what the Mysql costs at rest. */
-import { ANNOTATION } from '../../src/api/names.ts';
+import { ANNOTATION } from '../../src/api/object-names-labels-and-ports.ts';
 import { sleepersOn, untilState } from '../e2e/faults/sleepers.ts';
 import type { E2eTest } from '../e2e/support/e2e.ts';
 import { kubectl, kubectlLines } from '../e2e/support/kubectl.ts';

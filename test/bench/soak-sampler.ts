@@ -1,7 +1,11 @@
 /** Samples the memory of the long-lived containers. It asks the kubelets, as a command in a container would add to that. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
-import { AGENT_CONTAINER, POOLER_CONTAINER, SERVER_CONTAINER } from '../../src/api/names.ts';
+import {
+  AGENT_CONTAINER,
+  POOLER_CONTAINER,
+  SERVER_CONTAINER,
+} from '../../src/api/object-names-labels-and-ports.ts';
 import { messageOf } from '../../src/util/error-message.ts';
 import { type E2eTest, e2eTestIn } from '../e2e/support/e2e.ts';
 import { NAMESPACE } from '../e2e/support/names.ts';

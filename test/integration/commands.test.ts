@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import manifest from '../../package.json' with { type: 'json' };
-import { API_VERSION, KIND } from '../../src/api/names.ts';
+import { API_VERSION, KIND } from '../../src/api/object-names-labels-and-ports.ts';
 import { parseOptions } from '../../src/dev/local/options.ts';
 import { Printer } from '../../src/dev/local/output/printer.ts';
 import { type Embedded, startEmbedded } from '../../src/dev/local/start-embedded-operator.ts';

@@ -11,7 +11,7 @@ import { PassThrough, Readable } from 'node:stream';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
 import { gunzipSync } from 'node:zlib';
-import { ANNOTATION, API_VERSION, selectorLabels } from '../../src/api/names.ts';
+import { ANNOTATION, API_VERSION, selectorLabels } from '../../src/api/object-names-labels-and-ports.ts';
 import { archive } from '../../src/backup/archiver/run.ts';
 import { formatArchiverStatus } from '../../src/backup/status/archiver-status.ts';
 import { issueTlsCertificate } from '../../src/controller/certificate-issuer.ts';

@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Mysql } from '../../src/api/mysql.ts';
-import { API_VERSION, KIND, type MysqlRef, podName } from '../../src/api/names.ts';
+import { API_VERSION, KIND, type MysqlRef, podName } from '../../src/api/object-names-labels-and-ports.ts';
 import type { State } from '../../src/api/reasons.ts';
 import type { EmbeddedCluster } from '../../src/dev/fakes/embedded-cluster.ts';
 import { at, conditionOf, nameOf } from '../../src/dev/fakes/kubernetes/index.ts';

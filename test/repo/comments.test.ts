@@ -4,7 +4,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import biome from '../../biome.json' with { type: 'json' };
-import { legacyMarkersIn } from '../../src/tools/generate/legacy-code-page.ts';
+import { legacyMarkersIn } from '../../src/tools/generate/legacy-markers-page.ts';
 import { ROOT } from '../support/run-files.ts';
 
 const WIDTH = biome.formatter.lineWidth;

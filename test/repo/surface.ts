@@ -5,7 +5,13 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse, parseAllDocuments } from 'yaml';
 import project from '../../package.json' with { type: 'json' };
-import { ANNOTATION, backupName, LABEL, restoreName, verifyName } from '../../src/api/names.ts';
+import {
+  ANNOTATION,
+  backupName,
+  LABEL,
+  restoreName,
+  verifyName,
+} from '../../src/api/object-names-labels-and-ports.ts';
 import { CONDITIONS, DATABASE_REASONS, EVENTS, STATES } from '../../src/api/reasons.ts';
 import { modelledTenants } from '../../src/dev/fakes/mysql/index.ts';
 import { SUBCOMMANDS } from '../../src/plugin/subcommands.ts';

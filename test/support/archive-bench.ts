@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { text } from 'node:stream/consumers';
 import type { MysqlSpec } from '../../src/api/mysql.ts';
-import { refKey } from '../../src/api/names.ts';
+import { refKey } from '../../src/api/object-names-labels-and-ports.ts';
 import { microTimestamp, timestamp } from '../../src/api/timestamp.ts';
 import type { BinlogStream } from '../../src/backup/archiver/binlog-reader-interface.ts';
 import { Catalogue } from '../../src/backup/repository/backup-catalogue.ts';

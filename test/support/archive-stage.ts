@@ -1,7 +1,7 @@
 /** Passes of the archive function over one Mysql on an embedded cluster. The store may be a real one, and so may the members. */
 
 import type { MysqlSpec } from '../../src/api/mysql.ts';
-import { ANNOTATION, backupName, refKey } from '../../src/api/names.ts';
+import { ANNOTATION, backupName, refKey } from '../../src/api/object-names-labels-and-ports.ts';
 import { type ArchiverPorts, archive } from '../../src/backup/archiver/run.ts';
 import { BinlogCatalogue } from '../../src/backup/repository/binlog-catalogue.ts';
 import type { Segment } from '../../src/backup/repository/segment-index.ts';

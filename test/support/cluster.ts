@@ -10,7 +10,7 @@ import {
   podHost,
   podName,
   selectorLabels,
-} from '../../src/api/names.ts';
+} from '../../src/api/object-names-labels-and-ports.ts';
 import { timestamp } from '../../src/api/timestamp.ts';
 import { type ArchiverStatus, formatArchiverStatus } from '../../src/backup/status/archiver-status.ts';
 import { decide } from '../../src/controller/decide/decide.ts';

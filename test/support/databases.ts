@@ -1,4 +1,4 @@
-import { API_VERSION, DATABASE_KIND } from '../../src/api/names.ts';
+import { API_VERSION, DATABASE_KIND } from '../../src/api/object-names-labels-and-ports.ts';
 
 /** `path`: NAMESPACE/NAME. It asks the Mysql default/db for a database and a user of that name. */
 export function aDatabase(path: string, spec: object = {}) {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { refKey } from '../../src/api/names.ts';
+import { refKey } from '../../src/api/object-names-labels-and-ports.ts';
 import { legacyReasonToReconcile } from '../../src/controller/resync/legacy/needs-reconcile-fallback.ts';
 import { reasonToReconcile } from '../../src/controller/resync/needs-reconcile.ts';
 import { WorkloadSummaries } from '../../src/controller/resync/workload-summary.ts';

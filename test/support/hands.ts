@@ -1,6 +1,6 @@
 /** Changes that users make to an embedded cluster by hand. */
 
-import { API_VERSION, KIND, type MysqlRef } from '../../src/api/names.ts';
+import { API_VERSION, KIND, type MysqlRef } from '../../src/api/object-names-labels-and-ports.ts';
 import type { EmbeddedCluster } from '../../src/dev/fakes/embedded-cluster.ts';
 import { at, type JsonObject, uidOf } from '../../src/dev/fakes/kubernetes/index.ts';
 import type { Server } from '../../src/dev/fakes/mysql/index.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import express from 'express';
-import { API_VERSION } from '../../src/api/names.ts';
+import { API_VERSION } from '../../src/api/object-names-labels-and-ports.ts';
 import { EmbeddedCluster } from '../../src/dev/fakes/embedded-cluster.ts';
 import { type ApiServer, handlerFor, serveApi } from '../../src/dev/fakes/kubernetes/index.ts';
 import { Permanent, Retryable } from '../../src/errors.ts';

@@ -1,6 +1,6 @@
 /** Test data: pods of backup Jobs that have ended. */
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
-import { ANNOTATION, LABEL } from '../../src/api/names.ts';
+import { ANNOTATION, LABEL } from '../../src/api/object-names-labels-and-ports.ts';
 import type { TerminationMessage } from '../../src/backup/status/termination-message.ts';
 import type { Live } from '../../src/kubernetes/client-interface.ts';
 import { secondsAgo } from './cluster.ts';

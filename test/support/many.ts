@@ -1,7 +1,7 @@
 /** Writes thousands of converged Mysqls with their objects directly into the store of the API server. */
 
 import type { Mysql, MysqlStatus } from '../../src/api/mysql.ts';
-import { LABEL, ownedLabels, podName } from '../../src/api/names.ts';
+import { LABEL, ownedLabels, podName } from '../../src/api/object-names-labels-and-ports.ts';
 import { resyncStatus } from '../../src/controller/report/resync-status.ts';
 import { type Api, type JsonObject, resourceKey } from '../../src/dev/fakes/kubernetes/index.ts';
 

@@ -1,5 +1,5 @@
 import type { MysqlStatus } from '../../src/api/mysql.ts';
-import { ANNOTATION } from '../../src/api/names.ts';
+import { ANNOTATION } from '../../src/api/object-names-labels-and-ports.ts';
 
 /** The members whose loss the status offers to accept. */
 export function offeredIn(status: MysqlStatus | undefined): string[] {

@@ -5,7 +5,7 @@
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { MysqlSpec } from '../../src/api/mysql.ts';
-import { API_VERSION, podName } from '../../src/api/names.ts';
+import { API_VERSION, podName } from '../../src/api/object-names-labels-and-ports.ts';
 import { reconcile } from '../../src/controller/reconcile.ts';
 import type { ReconcileDependencies } from '../../src/controller/reconcile-dependencies.ts';
 import type { ReconcileResult } from '../../src/controller/result.ts';

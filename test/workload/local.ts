@@ -1,5 +1,5 @@
 /** The Mysql `m` on local servers with real memory limits, under the whole operator. */
-import { API_VERSION, KIND } from '../../src/api/names.ts';
+import { API_VERSION, KIND } from '../../src/api/object-names-labels-and-ports.ts';
 import { e2eTestIn } from '../e2e/support/e2e.ts';
 import { AGENT_MIB, Cgroup } from '../mysqld/support/cgroup.ts';
 import { Site } from '../mysqld/support/site.ts';

@@ -1,7 +1,7 @@
 /** Records what Kubernetes shows of the Mysql `m`. It watches, because polling would take CPU from the members. */
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { conditionOf, type Mysql } from '../../src/api/mysql.ts';
-import { LABEL } from '../../src/api/names.ts';
+import { LABEL } from '../../src/api/object-names-labels-and-ports.ts';
 import type { E2eTest } from '../e2e/support/e2e.ts';
 import { kubectlLines } from '../e2e/support/kubectl.ts';
 import type { StatusChange } from './history.ts';

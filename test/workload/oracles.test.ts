@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import type { MysqlStatus } from '../../src/api/mysql.ts';
-import { ANNOTATION } from '../../src/api/names.ts';
+import { ANNOTATION } from '../../src/api/object-names-labels-and-ports.ts';
 import type { AppEvent, Read, Work, Write } from './app/events.ts';
 import { figuresOf, type History, type StatusChange } from './history.ts';
 import { endedByOom } from './oom-kills.ts';

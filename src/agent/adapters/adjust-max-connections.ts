@@ -5,7 +5,7 @@
 import { OPERATOR_USER, REPLICATION_USER } from '../../api/operator-account-names.ts';
 import { DONATES_ON_ADMIN_PORT } from '../../mysql/group/replicate-on-admin-port.ts';
 import type { ReservedConnectionPort } from '../tasks/keep-one-connection-free.ts';
-import { readLine } from './files.ts';
+import { readLine } from './pod-local-file-io.ts';
 import type { PodContext } from './shared-dependencies.ts';
 
 const newestOf = (condition: string): string => `MAX(IF(${condition}, PROCESSLIST_ID, 0))`;

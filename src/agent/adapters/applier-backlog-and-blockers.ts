@@ -7,7 +7,7 @@ import { count, parseGtidSet, subtract } from '../../mysql/gtid.ts';
 import { killSession } from '../../mysql/sessions/kill.ts';
 import { readApplierBlockers } from '../../mysql/sessions/lock-waits.ts';
 import type { ApplierPort } from '../tasks/applier/io-interface.ts';
-import { readLine } from './files.ts';
+import { readLine } from './pod-local-file-io.ts';
 import type { PodContext } from './shared-dependencies.ts';
 
 const GTIDS =

@@ -3,7 +3,7 @@
 import { FROM_APPLICATIONS } from '../../mysql/sessions/filters.ts';
 import { killMatchingSessions } from '../../mysql/sessions/kill.ts';
 import type { SessionsPort } from '../tasks/close-sessions-on-demotion.ts';
-import { readText } from './files.ts';
+import { readText } from './pod-local-file-io.ts';
 import type { PodContext } from './shared-dependencies.ts';
 
 /**

@@ -7,7 +7,7 @@ import { IS_FENCED } from '../../mysql/group/keep-primary-read-only.ts';
 import { MAY_BE_QUEUED, readIdleHolder } from '../../mysql/locks/idle-holder.ts';
 import { CLIENTS, countCommittingSql, IS_ELECTING } from '../../mysql/report/find-write-blocker.ts';
 import type { PrimaryCheck, WritablePort } from '../tasks/report-write-blockers.ts';
-import { fileSystemOf } from './measure-volume-files.ts';
+import { fileSystemOf } from './data-volume-file-access.ts';
 import type { PodContext } from './shared-dependencies.ts';
 
 function primaryCheck({ hasMemberActions }: Dialect): string {

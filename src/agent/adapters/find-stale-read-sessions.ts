@@ -3,7 +3,7 @@
  * losing work.
  */
 
-import { LABEL } from '../../api/names.ts';
+import { LABEL } from '../../api/object-names-labels-and-ports.ts';
 import { OWNERS_SCHEMA } from '../../api/operator-account-names.ts';
 import { CLIENT_ATTRIBUTE } from '../../mysql/pooler/procedure-names.ts';
 import { FROM_APPLICATIONS } from '../../mysql/sessions/filters.ts';

@@ -5,7 +5,7 @@ import { fromHex } from '../../mysql/agent-protocol/hex.ts';
 import type { Dialect } from '../../mysql/dialects/dialect.ts';
 import { IS_LOCAL_ACCOUNT } from '../../mysql/sql/local-account.ts';
 import type { IdlePort } from '../tasks/idle-detection.ts';
-import { readLine } from './files.ts';
+import { readLine } from './pod-local-file-io.ts';
 import type { PodContext } from './shared-dependencies.ts';
 
 /**

@@ -3,7 +3,7 @@
  * restarts the server.
  */
 import { disarmCrashDetection } from './detect-mysqld-crash.ts';
-import { readLine } from './files.ts';
+import { readLine } from './pod-local-file-io.ts';
 import type { PodContext } from './shared-dependencies.ts';
 
 export const serverPid = ({ folders }: PodContext): string => readLine(folders.run, 'mysqld.pid');

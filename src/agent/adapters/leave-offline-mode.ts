@@ -3,7 +3,7 @@
  */
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { OfflineModePort } from '../tasks/leave-offline-mode.ts';
+import type { OfflineModePort } from '../tasks/recover-from-failed-init-file.ts';
 import type { PodContext } from './shared-dependencies.ts';
 
 const READ_ONLY = 'SET GLOBAL super_read_only = @@global.super_read_only OR @@global.offline_mode; ';

@@ -4,8 +4,8 @@
  */
 import { dirname } from 'node:path';
 import type { AdminLogin } from '../../mysql/sql/log-in-at-connection-limit.ts';
-import { readText } from './files.ts';
 import type { Login } from './peer-login.ts';
+import { readText } from './pod-local-file-io.ts';
 
 export const localLogin = (socket: string): Login => ({
   socketPath: socket,

@@ -1,12 +1,12 @@
 /** Lists the other members of the group, and builds the logins to their servers. */
 
-import { adminPortOf } from '../../api/names.ts';
+import { adminPortOf } from '../../api/object-names-labels-and-ports.ts';
 import { OPERATOR_USER } from '../../api/operator-account-names.ts';
 import { PAIR_KEY, SECRET_KEY } from '../../api/secret-keys-and-values.ts';
 import type { Sql } from '../../mysql/sql/queryable.ts';
 import type { SessionOptions } from '../../mysql/sql/session.ts';
 import type { Peer } from '../tasks/peer-type.ts';
-import { readLine, readText } from './files.ts';
+import { readLine, readText } from './pod-local-file-io.ts';
 import type { Folders } from './settings-from-env.ts';
 
 export type Login = Omit<SessionOptions, 'timeout' | 'signal'>;

@@ -2,9 +2,9 @@
 import { randomUUID } from 'node:crypto';
 import { eventHeaders } from '../../runtime/event/headers.ts';
 import { NOTIFICATION } from '../../runtime/event/route-to-mysql.ts';
-import { NotConnected, send } from '../../runtime/http/send.ts';
+import { NotConnected, send } from '../../runtime/http/send-internal-request.ts';
 import { type NotifyPort, Unreachable } from '../tasks/notify-reconciler.ts';
-import { readLine } from './files.ts';
+import { readLine } from './pod-local-file-io.ts';
 import type { AgentSettings } from './settings-from-env.ts';
 
 /**

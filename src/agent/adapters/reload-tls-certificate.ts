@@ -3,7 +3,7 @@ import { PAIR_KEY } from '../../api/secret-keys-and-values.ts';
 import { serverError } from '../../mysql/sql/classify-errors.ts';
 import { messageOf } from '../../util/error-message.ts';
 import type { TlsPort } from '../tasks/reload-tls-certificate.ts';
-import { readText } from './files.ts';
+import { readText } from './pod-local-file-io.ts';
 import { digestOf } from './secret-digest.ts';
 import type { PodContext } from './shared-dependencies.ts';
 

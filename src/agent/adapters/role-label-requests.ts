@@ -13,7 +13,7 @@ import { objectPath } from '../../kubernetes/resource-paths.ts';
 import type { Sql } from '../../mysql/sql/queryable.ts';
 import { ApiError, type ProvenView, type RoutingApi } from '../tasks/patch-role-labels.ts';
 import type { RoleLabelsPort } from '../tasks/relabel-pods-on-election.ts';
-import { readLine, readText } from './files.ts';
+import { readLine, readText } from './pod-local-file-io.ts';
 import type { PodContext } from './shared-dependencies.ts';
 
 /**

@@ -3,7 +3,7 @@
  * scripts read the same variables.
  */
 import { join } from 'node:path';
-import { SQL_PORT } from '../../api/names.ts';
+import { SQL_PORT } from '../../api/object-names-labels-and-ports.ts';
 
 export interface AgentSettings {
   readonly namespace: string;

@@ -4,7 +4,7 @@
  */
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { killBlockersDuring } from '../../mysql/activity/end-overdue-sessions.ts';
+import { killBlockersDuring } from '../../mysql/activity/kill-overdue-switchover-blockers.ts';
 import { DEFAULT_GRACE_PERIOD_SECONDS, GRACE_PERIOD_KEY } from '../../mysql/activity/session-grace-period.ts';
 import { pauseFollowerChannel } from '../../mysql/group/pause-follower-channel.ts';
 import { STOP } from '../../mysql/group/start-stop-sql.ts';
@@ -15,8 +15,8 @@ import type { Sql } from '../../mysql/sql/queryable.ts';
 import { quoteText } from '../../mysql/sql/quote.ts';
 import { inSession } from '../../mysql/sql/session.ts';
 import type { HandoverPort } from '../tasks/switchover-before-stop.ts';
-import { readLine } from './files.ts';
 import { peerLogin } from './peer-login.ts';
+import { readLine } from './pod-local-file-io.ts';
 import type { PodContext } from './shared-dependencies.ts';
 
 /**

@@ -2,7 +2,7 @@
  * Updates the pods' role labels so that the Services route to this member as the primary. The protocol keeps
  * a deposed primary from doing the same (docs/adr/0027).
  */
-import { ANNOTATION, LABEL, MAX_MEMBERS, podName } from '../../api/names.ts';
+import { ANNOTATION, LABEL, MAX_MEMBERS, podName } from '../../api/object-names-labels-and-ports.ts';
 
 export interface PodLabels {
   readonly name: string;

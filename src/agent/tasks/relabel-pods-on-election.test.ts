@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DOWN, OFFLINE, PRIMARY, SECONDARY, TaskRun } from '../../../test/support/agent.ts';
-import { LABEL } from '../../api/names.ts';
+import { LABEL } from '../../api/object-names-labels-and-ports.ts';
 import { ApiError, type LabelPatch, type RoutingApi } from './patch-role-labels.ts';
 import { relabellingPodsOnElection } from './relabel-pods-on-election.ts';
 

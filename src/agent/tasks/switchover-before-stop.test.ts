@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DOWN, PRIMARY, SECONDARY, STANDALONE, TaskRun } from '../../../test/support/agent.ts';
 import { type SessionActivity, Sessions } from '../../dev/fakes/mysql/client-session-state.ts';
-import type { ServerSessions } from '../../mysql/activity/end-overdue-sessions.ts';
+import type { ServerSessions } from '../../mysql/activity/kill-overdue-switchover-blockers.ts';
 import { type Handover, switchingOverBeforeStop } from './switchover-before-stop.ts';
 import type { Status } from './task-types.ts';
 

@@ -7,7 +7,7 @@ import {
   describeEnded,
   killOverdueBlockers,
   type ServerSessions,
-} from '../../mysql/activity/end-overdue-sessions.ts';
+} from '../../mysql/activity/kill-overdue-switchover-blockers.ts';
 import {
   activitiesBlocking,
   MAX_WAIT_BEFORE_STOP_SECONDS,

@@ -2,7 +2,7 @@
  * The interface through which the archiver reads a member's binary log. The class Dump in src/mysql/binlog
  * implements it.
  */
-import type { DumpResult } from '../../mysql/binlog/dump.ts';
+import type { DumpResult } from '../../mysql/binlog/stream-from-member.ts';
 import type { GtidSet } from '../../mysql/gtid.ts';
 import type { Member } from '../../mysql/members-interface.ts';
 

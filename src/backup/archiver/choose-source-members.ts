@@ -2,7 +2,7 @@
  * Derives from the member reports which transactions the group has executed, and which members can serve the
  * binary log. This file does no I/O.
  */
-import { quorateGroup } from '../../mysql/group/quorum.ts';
+import { quorateGroup } from '../../mysql/group/group-from-majority-view.ts';
 import { count, type GtidSet, parseGtidSet, subtract, union } from '../../mysql/gtid.ts';
 import type { Member, MemberReport } from '../../mysql/members-interface.ts';
 

@@ -3,7 +3,7 @@
  * API, which alone knows whether a part of the prefix is a namespace.
  */
 import type { Mysql } from '../../api/mysql.ts';
-import { isNamespace } from '../../api/names.ts';
+import { isNamespace } from '../../api/object-names-labels-and-ports.ts';
 import { Permanent } from '../../errors.ts';
 import type { Cluster } from '../../kubernetes/client-interface.ts';
 import { foldersOf, isSameBucket, type StoreSpec } from './allowed-stores.ts';

@@ -6,8 +6,8 @@
 
 import { microTimestamp } from '../../api/timestamp.ts';
 import { Retryable } from '../../errors.ts';
-import { Purged } from '../../mysql/binlog/dump.ts';
 import { hasViewChange } from '../../mysql/binlog/event-format.ts';
+import { Purged } from '../../mysql/binlog/stream-from-member.ts';
 import { compareVersions } from '../../mysql/dialect-for-version.ts';
 import { contains, type GtidSet, parseGtidSet, subtract } from '../../mysql/gtid.ts';
 import { gtidsAfterSegment, type Segment } from '../repository/segment-index.ts';

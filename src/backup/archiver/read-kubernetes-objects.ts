@@ -11,7 +11,7 @@ import {
   parsePodName,
   secretName,
   selectorLabels,
-} from '../../api/names.ts';
+} from '../../api/object-names-labels-and-ports.ts';
 import type { Cluster, Live } from '../../kubernetes/client-interface.ts';
 import { accessFromSecrets } from '../../mysql/accounts/credentials-from-secrets.ts';
 import { memberOf } from '../../mysql/member-from-pod.ts';

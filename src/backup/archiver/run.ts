@@ -3,7 +3,7 @@
  * record the progress.
  */
 
-import { ANNOTATION, backupName, type MysqlRef, refOf } from '../../api/names.ts';
+import { ANNOTATION, backupName, type MysqlRef, refOf } from '../../api/object-names-labels-and-ports.ts';
 import { isAsleep } from '../../api/sleep-state-annotation.ts';
 import { type Failure, Permanent, Retryable } from '../../errors.ts';
 import { type Cluster, identityOf } from '../../kubernetes/client-interface.ts';

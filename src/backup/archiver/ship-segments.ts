@@ -1,9 +1,9 @@
 /** Uploads, segment by segment, the transactions that the group has executed and the bucket lacks. */
 
-import { type MysqlRef, refKey } from '../../api/names.ts';
+import { type MysqlRef, refKey } from '../../api/object-names-labels-and-ports.ts';
 import { microsOf, microTimestamp } from '../../api/timestamp.ts';
 import { asFailure, Retryable } from '../../errors.ts';
-import { Purged } from '../../mysql/binlog/dump.ts';
+import { Purged } from '../../mysql/binlog/stream-from-member.ts';
 import { contains, formatGtidSet, union } from '../../mysql/gtid.ts';
 import { newSegmentName } from '../repository/binlog-object-names.ts';
 import { encodeChunk, SizeAndHashMeter } from '../repository/chunk-encoding.ts';

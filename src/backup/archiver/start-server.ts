@@ -1,7 +1,7 @@
 /** Wires the archiver to its dependencies and starts its HTTP server. */
 import type { Logger } from 'pino';
-import { SQL_PORT } from '../../api/names.ts';
-import { BinlogDump } from '../../mysql/binlog/dump.ts';
+import { SQL_PORT } from '../../api/object-names-labels-and-ports.ts';
+import { BinlogDump } from '../../mysql/binlog/stream-from-member.ts';
 import type { Member } from '../../mysql/members-interface.ts';
 import { connectionDetailsOf } from '../../mysql/sql/connect.ts';
 import type { ArchiveConfig } from '../../runtime/config.ts';

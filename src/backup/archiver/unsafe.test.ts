@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { ArchiveBench } from '../../../test/support/archive-bench.ts';
 import { editObject } from '../../../test/support/hands.ts';
 import { REF } from '../../../test/support/stage.ts';
-import { ANNOTATION, backupName } from '../../api/names.ts';
+import { ANNOTATION, backupName } from '../../api/object-names-labels-and-ports.ts';
 
 test('the bucket keeps the last one through later segments and a lost record, without the name of its table', async () => {
   await using bench = await ArchiveBench.create();

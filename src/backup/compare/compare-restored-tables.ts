@@ -8,7 +8,7 @@ import { listTables } from '../../mysql/sql/catalog.ts';
 import type { Queryable } from '../../mysql/sql/queryable.ts';
 import { type PrivateServer, withPrivateServer } from '../../private-server/control-temporary-mysqld.ts';
 import type { BackupJobContext } from '../job/context-and-shared-paths.ts';
-import { readChecksums, type TableSum } from '../job/table-checksums-file.ts';
+import { readChecksums, type TableSum } from '../job/live-table-checksums-file.ts';
 import { parseTerminationMessage, type TerminationMessage } from '../status/termination-message.ts';
 import { computeTableChecksum } from './table-checksum.ts';
 import { differingTables, notCompared, type Restored, verdictOf } from './verdict.ts';

@@ -4,7 +4,7 @@ import { keepOutOfDigests, prepareSession } from '../../mysql/checksum/prepare-s
 import { startSnapshot } from '../../mysql/checksum/start-consistent-snapshot.ts';
 import { QUERY_TIMEOUT_MS, type Queryable } from '../../mysql/sql/queryable.ts';
 import type { BackupJobContext } from '../job/context-and-shared-paths.ts';
-import type { Checksums, TableSum } from '../job/table-checksums-file.ts';
+import type { Checksums, TableSum } from '../job/live-table-checksums-file.ts';
 import { computeTableChecksum } from './table-checksum.ts';
 
 export interface LiveMember extends Pick<BackupJobContext, 'clock' | 'say'> {

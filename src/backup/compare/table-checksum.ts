@@ -7,7 +7,7 @@ import { checksumOfTable, Unreadable } from '../../mysql/checksum/row-checksum.t
 import { describeTable, layoutOf, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
 import { serverError } from '../../mysql/sql/classify-errors.ts';
 import type { Queryable } from '../../mysql/sql/queryable.ts';
-import type { TableSum } from '../job/table-checksums-file.ts';
+import type { TableSum } from '../job/live-table-checksums-file.ts';
 
 export async function computeTableChecksum(
   db: Queryable,

@@ -4,7 +4,7 @@ import { SOURCE } from '../../../test/support/binlog.ts';
 import { newTimeline } from '../../mysql/group/timeline-marker-gtids.ts';
 import { EMPTY } from '../../mysql/gtid.ts';
 import { formatTerminationMessage } from '../job/format-termination-message.ts';
-import { withRetry } from './checksum-command.ts';
+import { withRetry } from './checksum-live-data-step.ts';
 import { verdictOf } from './verdict.ts';
 
 const backup = { name: 'b1', time: '2026-12-17T03:00:00Z' };

@@ -7,7 +7,7 @@ import { withoutMarkers } from '../../mysql/group/timeline-marker-gtids.ts';
 import { parseGtidSet, sameGtids } from '../../mysql/gtid.ts';
 import { quoteTable, shownTable } from '../../mysql/sql/catalog.ts';
 import { truncateText } from '../../util/truncate-text.ts';
-import type { Checksums, TableSum } from '../job/table-checksums-file.ts';
+import type { Checksums, TableSum } from '../job/live-table-checksums-file.ts';
 import { describeDifference, describeTableNames, firstNames } from '../status/row-comparison-result.ts';
 import type { TerminationMessage, Verified } from '../status/termination-message.ts';
 

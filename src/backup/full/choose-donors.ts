@@ -5,7 +5,7 @@
 
 import { readValue } from '../../mysql/agent-protocol/agent-published-values.ts';
 import type { ReplaySettings } from '../../mysql/config/read-binlog-replay-settings.ts';
-import { newestTimeline } from '../../mysql/group/quorum.ts';
+import { newestTimeline } from '../../mysql/group/group-from-majority-view.ts';
 import type { SuccessfulReport } from '../../mysql/members-interface.ts';
 import { provablyDiffer, tableDigest } from '../../mysql/report/table-definitions-digest.ts';
 

@@ -13,8 +13,8 @@ import {
   type TableWithEngine,
 } from '../../mysql/report/tables-not-backed-up.ts';
 import { type BackupJobContext, SHARED } from '../job/context-and-shared-paths.ts';
+import { formatDuration, formatSize, Progress } from '../job/log-transfer-progress.ts';
 import { factOf, initOnlyVariablesIn, readFacts, type ServerFacts } from '../job/parse-server-facts-file.ts';
-import { formatDuration, formatSize, Progress } from '../job/progress.ts';
 import { Catalogue } from '../repository/backup-catalogue.ts';
 import { chunkName, newName } from '../repository/backup-object-names.ts';
 import { BinlogCatalogue } from '../repository/binlog-catalogue.ts';

@@ -1,6 +1,6 @@
 /** Reads the settings of the `backup` program from the environment of the Job's pod. */
 
-import { type MysqlRef, PROGRESS_PORT, SQL_PORT } from '../../api/names.ts';
+import { type MysqlRef, PROGRESS_PORT, SQL_PORT } from '../../api/object-names-labels-and-ports.ts';
 import { microsOf } from '../../api/timestamp.ts';
 import { Permanent } from '../../errors.ts';
 import { windowStart } from '../repository/retention.ts';

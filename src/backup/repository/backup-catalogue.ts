@@ -1,6 +1,6 @@
 /** Lists, reads, completes and deletes the backups of one Mysql in the bucket. */
 
-import type { MysqlRef } from '../../api/names.ts';
+import type { MysqlRef } from '../../api/object-names-labels-and-ports.ts';
 import { Permanent } from '../../errors.ts';
 import type { Store } from '../store/store.ts';
 import { folderOf, MANIFEST, startOf } from './backup-object-names.ts';

@@ -1,6 +1,6 @@
 /** The folder and object names of a Mysql's backups. Keys are relative to the store's prefix. */
 import { randomBytes } from 'node:crypto';
-import { type MysqlRef, refKey } from '../../api/names.ts';
+import { type MysqlRef, refKey } from '../../api/object-names-labels-and-ports.ts';
 
 export const MANIFEST = 'manifest.json';
 

@@ -1,5 +1,5 @@
 /** Lists, reads and prunes the archived binlog segments of one Mysql in the bucket. */
-import type { MysqlRef } from '../../api/names.ts';
+import type { MysqlRef } from '../../api/object-names-labels-and-ports.ts';
 import { type Store, type StoredObject, StoreError } from '../store/store.ts';
 import { INDEX, logFolderOf, segmentNamePrefixAt } from './binlog-object-names.ts';
 import { readDocument } from './download-json-document.ts';

@@ -1,6 +1,6 @@
 /** The folder and object names of a Mysql's binlog archive. Keys are relative to the store's prefix. */
 import { randomBytes } from 'node:crypto';
-import { type MysqlRef, refKey } from '../../api/names.ts';
+import { type MysqlRef, refKey } from '../../api/object-names-labels-and-ports.ts';
 
 /** Returns the folder of a Mysql's binlog archive, which has one subfolder for each timeline. */
 export const logFolderOf = (cluster: MysqlRef): string => `${refKey(cluster)}/log/`;

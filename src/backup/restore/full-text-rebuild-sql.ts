@@ -3,14 +3,14 @@
  * duplicate of each index as a trial, and leaves the table unchanged if that fails. Any later error aborts
  * the script and this attempt of the restore, because an index may already have been dropped.
  */
-import type { ListedTable } from '../../mysql/full-text/list-tables.ts';
+import type { ListedTable } from '../../mysql/full-text/list-tables-during-restore.ts';
 import {
   REBUILD_SESSION,
   rebuildIndexesSql,
   setStopwordsSql,
   trialIndexBuildSql,
-} from '../../mysql/full-text/rebuild.ts';
-import { SKIPPED_FILE, tableKey } from '../../mysql/full-text/skipped-rebuilds.ts';
+} from '../../mysql/full-text/rebuild-index-statements.ts';
+import { SKIPPED_FILE, tableKey } from '../../mysql/full-text/restore-skipped-rebuilds-file.ts';
 import { shownTable } from '../../mysql/sql/catalog.ts';
 import { quoteBytes } from '../../mysql/sql/quote.ts';
 

@@ -15,13 +15,13 @@ import { filterTransactions } from '../../mysql/binlog/filter-transactions.ts';
 import { newTimeline, UNMARKED } from '../../mysql/group/timeline-marker-gtids.ts';
 import { formatGtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
 import { upload } from '../full/upload.ts';
-import { readChecksums, writeChecksums } from '../job/table-checksums-file.ts';
+import { readChecksums, writeChecksums } from '../job/live-table-checksums-file.ts';
 import { BinlogCatalogue } from '../repository/binlog-catalogue.ts';
 import { newSegmentName } from '../repository/binlog-object-names.ts';
 import { keyFrom } from '../repository/encryption.ts';
 import type { Segment } from '../repository/segment-index.ts';
 import { fetchBackup } from './fetch.ts';
-import { planForChecksums } from './plan-to-checksum-gtids.ts';
+import { planForChecksums } from './plan-restore-for-row-comparison.ts';
 
 type Env = Readonly<Record<string, string>>;
 

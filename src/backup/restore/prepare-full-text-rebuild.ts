@@ -6,8 +6,8 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { crashRecoveryCodec, RECOVERY_FILE } from '../../mysql/full-text/crash-recovery-file.ts';
-import { parseTableListing } from '../../mysql/full-text/list-tables.ts';
-import { needsRebuild } from '../../mysql/full-text/rebuild.ts';
+import { parseTableListing } from '../../mysql/full-text/list-tables-during-restore.ts';
+import { needsRebuild } from '../../mysql/full-text/rebuild-index-statements.ts';
 import { type BackupJobContext, SHARED } from '../job/context-and-shared-paths.ts';
 import { fullTextRebuildSql } from './full-text-rebuild-sql.ts';
 

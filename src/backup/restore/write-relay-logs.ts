@@ -11,7 +11,7 @@ import { mayHaveStatement } from '../../mysql/binlog/gtid-event.ts';
 import { GtidSetBuilder } from '../../mysql/binlog/gtid-set-builder.ts';
 import type { UnsafeTransaction } from '../../mysql/binlog/unsafe-to-replay.ts';
 import { formatGtidSet, parseGtidSet, sameGtids } from '../../mysql/gtid.ts';
-import type { Progress } from '../job/progress.ts';
+import type { Progress } from '../job/log-transfer-progress.ts';
 import type { ArchiveReader } from './binlog-archive-reader.ts';
 import { mayBackupExceedCutoff, Selection } from './cutoff.ts';
 import type { RestorePlan } from './plan.ts';

@@ -4,7 +4,7 @@
  */
 import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
 import type { Live } from '../../api/kubernetes-object.ts';
-import { ANNOTATION } from '../../api/names.ts';
+import { ANNOTATION } from '../../api/object-names-labels-and-ports.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import type { UnsafeTransaction } from '../../mysql/binlog/unsafe-to-replay.ts';
 import { isGtidSet } from '../../mysql/gtid.ts';

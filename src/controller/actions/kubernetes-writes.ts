@@ -13,7 +13,7 @@ import type {
   Named,
   SpecPatch,
 } from '../../kubernetes/client-interface.ts';
-import type { Safeguards } from './safeguard-flags.ts';
+import type { Safeguards } from './action-precondition-flags.ts';
 
 interface Writes {
   readonly apply: {

@@ -3,7 +3,7 @@
  * command, and `COMMANDS` its implementation.
  */
 import { Retryable } from '../../errors.ts';
-import { inSomeGroup } from '../../mysql/group/quorum.ts';
+import { inSomeGroup } from '../../mysql/group/group-from-majority-view.ts';
 import type {
   Access,
   BootstrapOptions,
@@ -14,7 +14,7 @@ import type {
   SessionsToEnd,
   WantedUsers,
 } from '../../mysql/members-interface.ts';
-import type { Safeguards } from './safeguard-flags.ts';
+import type { Safeguards } from './action-precondition-flags.ts';
 
 interface Commands {
   /** Bootstraps a group on the member, or starts the member standalone if `data` says so. */

@@ -4,17 +4,17 @@
  * action was based.
  */
 
-import { statefulSetName } from '../../api/names.ts';
+import { statefulSetName } from '../../api/object-names-labels-and-ports.ts';
 import { type Failure, Permanent, Retryable } from '../../errors.ts';
-import type { EndedSessions } from '../../mysql/activity/end-overdue-sessions.ts';
+import type { EndedSessions } from '../../mysql/activity/kill-overdue-switchover-blockers.ts';
 import { booleanOptionIn } from '../../mysql/config/validate-and-render-options.ts';
 import { PREEMPTIVE_GC } from '../../mysql/group/certification-gc.ts';
 import { memberOf } from '../../mysql/member-from-pod.ts';
 import { messageOf } from '../../util/error-message.ts';
 import type { Action } from '../actions/action.ts';
+import type { Safeguards } from '../actions/action-precondition-flags.ts';
 import { definitionOfWrite, objectOf, type Write } from '../actions/kubernetes-writes.ts';
 import { type CommandContext, definitionOfCommand, isCommand } from '../actions/member-commands.ts';
-import type { Safeguards } from '../actions/safeguard-flags.ts';
 import type { Decision } from '../decide/decision.ts';
 import { isAdminPortOpen } from '../observe/check-admin-port-reachable.ts';
 import type { Sources } from '../observe/observe.ts';

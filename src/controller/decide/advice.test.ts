@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aCluster, type ClusterBuilder, gtids, ownGtids } from '../../../test/support/cluster.ts';
-import { ANNOTATION } from '../../api/names.ts';
+import { ANNOTATION } from '../../api/object-names-labels-and-ports.ts';
 import type { FollowerChannelStatus } from '../../mysql/agent-protocol/follower-channel-status-codec.ts';
 import { followerGroupName, promotionGtidUuid } from '../../mysql/group/follower-group-uuids.ts';
 import { replicationErrorMessage } from '../features/follow/decide-replication-error-messages.ts';

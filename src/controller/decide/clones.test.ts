@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aCluster, ownGtids, steps } from '../../../test/support/cluster.ts';
-import { ANNOTATION } from '../../api/names.ts';
+import { ANNOTATION } from '../../api/object-names-labels-and-ports.ts';
 
 /**
  * The GTIDs use the real group name. With another UUID they would count as written outside the group, and a

@@ -6,7 +6,7 @@
 import { type Requests, withUnusedSuffix } from '../../api/consent-annotations.ts';
 import { isSourceDeclaredLost } from '../../api/follower-promotion.ts';
 import { isPromoted } from '../../api/mysql.ts';
-import { ANNOTATION } from '../../api/names.ts';
+import { ANNOTATION } from '../../api/object-names-labels-and-ports.ts';
 import { identityOf } from '../../kubernetes/client-interface.ts';
 import type { Action } from '../actions/action.ts';
 import { objectOf } from '../actions/kubernetes-writes.ts';

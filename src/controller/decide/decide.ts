@@ -8,7 +8,7 @@ import type { State } from '../../api/reasons.ts';
 import { TRAITS } from '../../api/state-traits.ts';
 import type { DesiredSettings } from '../desired/operator-settings-types.ts';
 import type { Facts } from '../facts/facts.ts';
-import { failingAgentMessages } from '../features/agent/decide-failing.ts';
+import { failingAgentMessages } from '../features/agent/decide-agent-failing-state.ts';
 import { agentRollout } from '../features/agent/decide-rollout.ts';
 import { agentWarnings } from '../features/agent/decide-unparsable-value-warnings.ts';
 import { lagMessage } from '../features/lag/decide.ts';
@@ -22,16 +22,16 @@ import {
 import { configWarnings } from './config-warnings.ts';
 import type { Decision } from './decision.ts';
 import { deferForSessions } from './delay-changes-for-sessions.ts';
+import { stateConsideringPlannedStart } from './distinguish-planned-start-from-outage.ts';
 import { fullTextWarnings } from './full-text-warnings.ts';
+import { databaseWarnings } from './grants-on-unknown-database-warnings.ts';
 import { idleLockWarnings } from './idle-lock-warnings.ts';
-import { databaseWarnings } from './missing-database-warnings.ts';
-import { hasCompletedAnnotations, nonDisruptiveActions } from './non-disruptive-steps.ts';
 import { rebuildsAfter, rebuildWarnings } from './rebuilding.ts';
-import { stateConsideringPlannedStart } from './report-planned-start.ts';
 import { requeueOf } from './requeue.ts';
 import { rootWarnings } from './root-login-warnings.ts';
 import { firstOf } from './rule-types.ts';
 import { rules } from './rules.ts';
+import { hasCompletedAnnotations, nonDisruptiveActions } from './steps-safe-in-any-state.ts';
 import { networkPolicyHint } from './unreachable-member-messages.ts';
 import { unsafeSentences } from './unsafe-settings.ts';
 

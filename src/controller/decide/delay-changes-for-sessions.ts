@@ -4,7 +4,7 @@
  */
 import type { State } from '../../api/reasons.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
-import { describeActivities } from '../../mysql/activity/describe-session-activity.ts';
+import { describeActivities } from '../../mysql/activity/describe-work-delaying-switchover.ts';
 import {
   classifySessions,
   DEFAULT_GRACE_PERIOD_SECONDS,

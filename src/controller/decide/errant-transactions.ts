@@ -1,6 +1,6 @@
 /** The rule for the state Errant, in which a member has transactions that its group lacks. */
 
-import { ANNOTATION, claimName } from '../../api/names.ts';
+import { ANNOTATION, claimName } from '../../api/object-names-labels-and-ports.ts';
 import { canClone } from '../../mysql/dialect-for-version.ts';
 import { formatGtidSet } from '../../mysql/gtid.ts';
 import { isCloneUnderWay } from '../facts/clones-in-progress.ts';

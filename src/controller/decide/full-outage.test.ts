@@ -13,7 +13,7 @@ import {
   TIMELINE,
   uuidOf,
 } from '../../../test/support/cluster.ts';
-import { ANNOTATION } from '../../api/names.ts';
+import { ANNOTATION } from '../../api/object-names-labels-and-ports.ts';
 import { timeOf, wasBegunBy } from '../../mysql/group/timeline-marker-gtids.ts';
 import { parseGtidSet } from '../../mysql/gtid.ts';
 import { factsOf } from '../facts/facts.ts';

@@ -14,7 +14,7 @@ import { type Facts, newBootstrapRecord } from '../facts/facts.ts';
 import { isInJoinBackoff, isRepeatedlyRefused } from '../facts/join-backoff.ts';
 import type { RespondingMember } from '../facts/member-view.ts';
 import { isWaking } from '../features/sleep/facts.ts';
-import { markLostVolumes } from './fence-lost-members.ts';
+import { markLostVolumes } from './fence-members-declared-lost.ts';
 import {
   AFTER_TOTAL_LOSS,
   acceptDataLossInstruction,

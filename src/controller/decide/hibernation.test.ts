@@ -8,7 +8,7 @@ import {
   TIMELINE,
   writtenSet,
 } from '../../../test/support/cluster.ts';
-import { ANNOTATION } from '../../api/names.ts';
+import { ANNOTATION } from '../../api/object-names-labels-and-ports.ts';
 import type { ArchiverStatus } from '../../backup/status/archiver-status.ts';
 import { factsOf } from '../facts/facts.ts';
 import { decide } from './decide.ts';

@@ -2,7 +2,7 @@
  * The rules that keep a Mysql from being Ready until spec.initSql has run. The member agent runs the files,
  * and triggers a reconcile at each step.
  */
-import { describeActivities } from '../../mysql/activity/describe-session-activity.ts';
+import { describeActivities } from '../../mysql/activity/describe-work-delaying-switchover.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Rule } from './rule-types.ts';
 

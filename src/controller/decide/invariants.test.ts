@@ -11,8 +11,8 @@ import {
   writtenSet,
 } from '../../../test/support/cluster.ts';
 import fc from '../../../test/support/property.ts';
-import { ANNOTATION, LABEL, podHost, podName } from '../../api/names.ts';
-import { inSomeGroup } from '../../mysql/group/quorum.ts';
+import { ANNOTATION, LABEL, podHost, podName } from '../../api/object-names-labels-and-ports.ts';
+import { inSomeGroup } from '../../mysql/group/group-from-majority-view.ts';
 import type { MemberState } from '../../mysql/members-interface.ts';
 import type { Action } from '../actions/action.ts';
 import { factsOf } from '../facts/facts.ts';

@@ -1,6 +1,6 @@
 /** The rules for the state Joining, in which a group exists but not every member is ONLINE in it. */
 
-import { isLaterView } from '../../mysql/group/quorum.ts';
+import { isLaterView } from '../../mysql/group/group-from-majority-view.ts';
 import { isCloneUnderWay } from '../facts/clones-in-progress.ts';
 import type { Facts } from '../facts/facts.ts';
 import { isInJoinBackoff, isRepeatedlyRefused, isStuckApplying } from '../facts/join-backoff.ts';
@@ -80,8 +80,8 @@ const donorFor = (view: MemberView, { donor, online, differing }: Facts): Member
 
 /**
  * Matches if a group exists, but a member is not yet ONLINE in it or it has no primary. The rule only
- * reports: the step `join` in non-disruptive-steps.ts sends the commands. Later rules can assume that every
- * member within spec.size is ONLINE.
+ * reports: the step `join` in steps-safe-in-any-state.ts sends the commands. Later rules can assume that
+ * every member within spec.size is ONLINE.
  */
 export const joining: Rule = ({ group, staying, primary, follow }) => {
   if (!group) return undefined;

@@ -1,6 +1,6 @@
 /** Formats the parts that several status messages share. */
 
-import { ANNOTATION } from '../../api/names.ts';
+import { ANNOTATION } from '../../api/object-names-labels-and-ports.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { blockedText } from '../facts/write-blockers.ts';

@@ -2,8 +2,8 @@
 
 import { identityOf, type Kind, type Live } from '../../kubernetes/client-interface.ts';
 import type { Action } from '../actions/action.ts';
-import { metadataPatch, NEVER_PRUNED } from '../desired/common-metadata.ts';
 import { isOurs } from '../desired/owner-references.ts';
+import { metadataPatch, NEVER_PRUNED } from '../desired/secret-and-pvc-common-metadata.ts';
 import type { Facts } from '../facts/facts.ts';
 
 /**

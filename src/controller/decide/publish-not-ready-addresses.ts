@@ -4,7 +4,7 @@
  * readiness counts, because it removes a failed member from the Service even when the role labels cannot be
  * updated.
  */
-import { LABEL } from '../../api/names.ts';
+import { LABEL } from '../../api/object-names-labels-and-ports.ts';
 import { identityOf } from '../../kubernetes/client-interface.ts';
 import type { Action } from '../actions/action.ts';
 import { isOurs } from '../desired/owner-references.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aCluster, secondsAgo, steps } from '../../../test/support/cluster.ts';
-import { ANNOTATION } from '../../api/names.ts';
+import { ANNOTATION } from '../../api/object-names-labels-and-ports.ts';
 
 /** Two of three were killed: the survivor says ONLINE and PRIMARY. */
 const survivor = () =>

@@ -1,6 +1,6 @@
 /** The rule for the state QuorumLost. */
 
-import { seesMajority } from '../../mysql/group/quorum.ts';
+import { seesMajority } from '../../mysql/group/group-from-majority-view.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { mayHaveServedUnseen } from '../facts/possibly-serving-members.ts';
 import { describeMemberProblems, names } from './message-parts.ts';

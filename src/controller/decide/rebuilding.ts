@@ -3,12 +3,12 @@
  * errant transactions.
  */
 
-import { ANNOTATION, claimName } from '../../api/names.ts';
+import { ANNOTATION, claimName } from '../../api/object-names-labels-and-ports.ts';
 import { timestamp } from '../../api/timestamp.ts';
 import type { EventToRecord } from '../../kubernetes/client-interface.ts';
 import { describeApplierError } from '../../mysql/group/applier-error.ts';
 import { isCloneUnderWay } from '../facts/clones-in-progress.ts';
-import { dataCopyIdOf, isDataCopyReplaced } from '../facts/differing-tables.ts';
+import { dataCopyIdOf, isDataCopyReplaced } from '../facts/differing-table-definitions.ts';
 import type { Facts } from '../facts/facts.ts';
 import { keepsFailingToApply } from '../facts/join-backoff.ts';
 import { isErrant, isResponding, type MemberView, type RespondingMember } from '../facts/member-view.ts';

@@ -5,7 +5,7 @@
  * Legacy (pods of 3b61ee4): Agents of that release do not test root's login, so their members get no warning
  * about it.
  */
-import { secretName } from '../../api/names.ts';
+import { secretName } from '../../api/object-names-labels-and-ports.ts';
 import { readValue } from '../../mysql/agent-protocol/agent-published-values.ts';
 import type { RootLogin } from '../../mysql/agent-protocol/root-login-result-codec.ts';
 import type { Facts } from '../facts/facts.ts';

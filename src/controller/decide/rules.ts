@@ -3,7 +3,7 @@
  * the actions.
  */
 
-import { failingAgents } from '../features/agent/decide-failing.ts';
+import { failingAgents } from '../features/agent/decide-agent-failing-state.ts';
 import { restoring } from '../features/backup/decide-restoring.ts';
 import { following } from '../features/follow/decide.ts';
 import { applyingBacklog, replicaLagging } from '../features/lag/decide.ts';
@@ -14,10 +14,10 @@ import {
   onceEvidenceIsRead,
   reportingAcceptedUnloggedWrites,
 } from '../features/unlogged/decide.ts';
-import { awaitingConfigValidation } from './await-config-change.ts';
+import { awaitingConfigValidation } from './await-config-validation.ts';
 import { fencing } from './enforce-read-only.ts';
 import { errant } from './errant-transactions.ts';
-import { fencingLost, stoppingRejoins, unmarkingBootstrapMember } from './fence-lost-members.ts';
+import { fencingLost, stoppingRejoins, unmarkingBootstrapMember } from './fence-members-declared-lost.ts';
 import {
   awaitingUnresponsiveMembers,
   bootstrapKeepsFailing,
@@ -32,17 +32,17 @@ import {
 import { healthy } from './healthy.ts';
 import { hibernated } from './hibernated.ts';
 import { hibernating } from './hibernating.ts';
-import { restartingHung } from './hung-members.ts';
 import { initializing, initSqlFailed } from './init-sql.ts';
 import { invalidSpecRule } from './invalid-spec.ts';
 import { awaitingConsistentView, joining, removingStray, retryingClone } from './joining.ts';
+import { leavingBlockedPrimary, notWritable, storageDegraded } from './member-cannot-commit.ts';
 import { nameConflict } from './name-conflict.ts';
 import { notBootstrapped } from './not-bootstrapped.ts';
-import { leavingBlockedPrimary, notWritable, storageDegraded } from './not-writable.ts';
 import { lockedOut } from './operator-locked-out.ts';
 import { paused } from './paused.ts';
 import { quorumLost } from './quorum-lost.ts';
 import { rebuilding } from './rebuilding.ts';
+import { restartingHung } from './restart-hung-joins-and-leaves.ts';
 import { awaitingRevision, replacingBroken, rollingOut, rollingOutNewSpec } from './rolling-out.ts';
 import type { Rule } from './rule-types.ts';
 import { scalingDown, scalingDownBeforeBootstrap } from './scaling-down.ts';

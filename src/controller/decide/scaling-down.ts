@@ -2,7 +2,7 @@
 
 import type { MemberView } from '../facts/member-view.ts';
 import { freshestOf } from '../features/lag/decide.ts';
-import { withPoolerAnnouncement } from '../features/pooler/decide-member-commands.ts';
+import { withPoolerAnnouncement } from '../features/pooler/decide-setup-and-switchover-announcement.ts';
 import { describeMemberProblems, names } from './message-parts.ts';
 import type { Rule } from './rule-types.ts';
 import { canSwitchTo, switchTo } from './switching-over.ts';

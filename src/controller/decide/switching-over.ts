@@ -5,7 +5,7 @@ import { compareVersions, mayBeMadePrimary } from '../../mysql/dialect-for-versi
 import type { Action } from '../actions/action.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { MemberView } from '../facts/member-view.ts';
-import { withPoolerAnnouncement } from '../features/pooler/decide-member-commands.ts';
+import { withPoolerAnnouncement } from '../features/pooler/decide-setup-and-switchover-announcement.ts';
 import { names } from './message-parts.ts';
 import type { Rule } from './rule-types.ts';
 

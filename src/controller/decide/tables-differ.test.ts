@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aCluster, type ClusterBuilder, gtids, settings, steps } from '../../../test/support/cluster.ts';
 import { conditionOf } from '../../api/mysql.ts';
-import { ANNOTATION } from '../../api/names.ts';
+import { ANNOTATION } from '../../api/object-names-labels-and-ports.ts';
 import type { SuccessfulReport } from '../../mysql/members-interface.ts';
 import { factsOf } from '../facts/facts.ts';
 import { statusOf } from '../report/status.ts';

@@ -1,12 +1,12 @@
 /** The rule for members whose table definitions differ from the primary's (state TablesDiffer). */
 
-import { ANNOTATION } from '../../api/names.ts';
-import type { TableDefinitionFacts } from '../facts/differing-tables.ts';
+import { ANNOTATION } from '../../api/object-names-labels-and-ports.ts';
+import type { TableDefinitionFacts } from '../facts/differing-table-definitions.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { canCloneFrom } from '../facts/rebuild-eligibility.ts';
 import { joining } from './joining.ts';
+import { notWritable } from './member-cannot-commit.ts';
 import { names } from './message-parts.ts';
-import { notWritable } from './not-writable.ts';
 import type { Rule } from './rule-types.ts';
 
 /**

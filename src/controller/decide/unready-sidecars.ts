@@ -5,7 +5,7 @@
 
 import type { MemberView } from '../facts/member-view.ts';
 import { sidecarTrouble } from '../facts/pod-trouble.ts';
-import { agentFailing } from '../features/agent/decide-failing.ts';
+import { agentFailing } from '../features/agent/decide-agent-failing-state.ts';
 import { names } from './message-parts.ts';
 import type { Conclusion, Rule } from './rule-types.ts';
 

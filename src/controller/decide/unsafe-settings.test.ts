@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aCluster, type ClusterBuilder, secondsAgo, settings, steps } from '../../../test/support/cluster.ts';
 import { conditionOf, type MysqlStatus } from '../../api/mysql.ts';
-import { ANNOTATION } from '../../api/names.ts';
+import { ANNOTATION } from '../../api/object-names-labels-and-ports.ts';
 import type { SuccessfulReport } from '../../mysql/members-interface.ts';
 import type { ServerSettings } from '../../mysql/server-settings-types.ts';
 import { configDigest } from '../desired/config-digest.ts';
 import { factsOf } from '../facts/facts.ts';
-import { unreplayableChangeSinceBackup } from '../features/backup/desired-detect-outdated-backup.ts';
+import { unreplayableChangeSinceBackup } from '../features/backup/desired-detect-unreplayable-changes.ts';
 import { statusOf } from '../report/status.ts';
 import { decide } from './decide.ts';
 

@@ -3,14 +3,14 @@
  * serving, because only the user knows which rows are right and what the setting was for.
  */
 import type { Mysql } from '../../api/mysql.ts';
-import { ANNOTATION } from '../../api/names.ts';
+import { ANNOTATION } from '../../api/object-names-labels-and-ports.ts';
 import { unsafeByName } from '../../mysql/config/unsafe-settings.ts';
 import type { Facts } from '../facts/facts.ts';
 import { type Finding, harmOf, isSameSetting } from '../facts/unsafe-settings.ts';
 import { following } from '../features/follow/decide.ts';
 import type { UnloggedWriteFacts } from '../features/unlogged/facts.ts';
+import { notWritable, storageDegraded } from './member-cannot-commit.ts';
 import { names } from './message-parts.ts';
-import { notWritable, storageDegraded } from './not-writable.ts';
 import { type Conclusion, firstOf, type Rule } from './rule-types.ts';
 
 /**

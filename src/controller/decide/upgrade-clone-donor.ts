@@ -6,7 +6,7 @@ import { needsClone } from '../../mysql/group/start-diagnosis.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { canCloneFrom, hasJustFailedToClone } from '../facts/rebuild-eligibility.ts';
-import { awaitingConfigValidation } from './await-config-change.ts';
+import { awaitingConfigValidation } from './await-config-validation.ts';
 import { initializing } from './init-sql.ts';
 import { rollingOut } from './rolling-out.ts';
 import { firstOf, type Rule } from './rule-types.ts';

@@ -5,7 +5,12 @@
  */
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { controllerOf } from '../../api/kubernetes-object.ts';
-import { ANNOTATION, certificateName, claimName, secretName } from '../../api/names.ts';
+import {
+  ANNOTATION,
+  certificateName,
+  claimName,
+  secretName,
+} from '../../api/object-names-labels-and-ports.ts';
 import { isFromVelero } from '../../api/velero-labels.ts';
 import { identityOf } from '../../kubernetes/client-interface.ts';
 import type { Action } from '../actions/action.ts';

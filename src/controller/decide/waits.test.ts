@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aCluster, gtids, settings } from '../../../test/support/cluster.ts';
-import { ANNOTATION } from '../../api/names.ts';
+import { ANNOTATION } from '../../api/object-names-labels-and-ports.ts';
 import { traitsOf } from '../../api/state-traits.ts';
 import { WAITS } from '../../api/state-wait-descriptions.ts';
 import { EMPTY } from '../../mysql/gtid.ts';

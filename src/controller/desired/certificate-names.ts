@@ -1,7 +1,12 @@
 /** Computes the DNS names and IP addresses of the certificate that the operator issues. */
 import type { X509Certificate } from 'node:crypto';
 import type { Mysql } from '../../api/mysql.ts';
-import { nodesServiceName, poolerName, primaryServiceName, readServiceName } from '../../api/names.ts';
+import {
+  nodesServiceName,
+  poolerName,
+  primaryServiceName,
+  readServiceName,
+} from '../../api/object-names-labels-and-ports.ts';
 import type { IssueRequest } from './validate-tls-key-pair.ts';
 
 type Names = Required<Pick<IssueRequest, 'hosts' | 'addresses'>>;

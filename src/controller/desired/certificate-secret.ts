@@ -8,7 +8,7 @@
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import type { Live, Named } from '../../api/kubernetes-object.ts';
 import type { Mysql } from '../../api/mysql.ts';
-import { certificateName, ownedLabels } from '../../api/names.ts';
+import { certificateName, ownedLabels } from '../../api/object-names-labels-and-ports.ts';
 import {
   certificateIn,
   EARLIER_CERTIFICATES_KEY,
@@ -19,7 +19,7 @@ import {
 import { identityOf } from '../../kubernetes/client-interface.ts';
 import { certificateNamesOf, hasNames } from './certificate-names.ts';
 import { livesAsLongAsData, withCreationMetadata, withOwnerUnlessRetained } from './credentials-secret.ts';
-import type { ObjectChange } from './object-change.ts';
+import type { ObjectChange } from './diff-live-and-desired-object.ts';
 import {
   type IssueRequest,
   matchesPrivateKey,

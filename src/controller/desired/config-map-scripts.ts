@@ -8,8 +8,8 @@
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { Pod, PodSpec } from 'kubernetes-types/core/v1.d.ts';
 import type { Live } from '../../api/kubernetes-object.ts';
-import { finishedAtMs } from '../../api/pod-termination.ts';
-import { newestRevision } from '../../api/statefulset-revisions.ts';
+import { finishedAtMs } from '../../api/pod-termination-times.ts';
+import { newestRevision } from '../../api/up-to-date-statefulset-revisions.ts';
 import type { Scripts } from '../../mysql/load-and-minify-scripts.ts';
 
 /**

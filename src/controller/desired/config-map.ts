@@ -6,7 +6,7 @@
 import type { ConfigMap } from 'kubernetes-types/core/v1.d.ts';
 import type { Named } from '../../api/kubernetes-object.ts';
 import { isArchived, type Mysql, specSize } from '../../api/mysql.ts';
-import { configMapName } from '../../api/names.ts';
+import { configMapName } from '../../api/object-names-labels-and-ports.ts';
 import { GRACE_PERIOD_KEY } from '../../mysql/activity/session-grace-period.ts';
 import { REPLICATION_KEY, replicationSettings } from '../../mysql/agent-protocol/replica-lag-codecs.ts';
 import { REPLICAS_KEY } from '../../mysql/config/follow-settings-codec.ts';

@@ -13,7 +13,7 @@ import {
   primaryServiceName,
   readServiceName,
   SQL_PORT,
-} from '../../api/names.ts';
+} from '../../api/object-names-labels-and-ports.ts';
 import { PAIR_KEY, textIn } from '../../api/secret-keys-and-values.ts';
 import { databasesOf, type User } from '../../api/spec-users.ts';
 import { hasOwnPooler, type LiveOwnedObjects } from './owned-objects-table.ts';

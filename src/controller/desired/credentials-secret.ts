@@ -9,7 +9,7 @@ import { createHash } from 'node:crypto';
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import type { Live, Named } from '../../api/kubernetes-object.ts';
 import type { Mysql } from '../../api/mysql.ts';
-import { ownedLabels, secretName } from '../../api/names.ts';
+import { ownedLabels, secretName } from '../../api/object-names-labels-and-ports.ts';
 import {
   METRICS_KEY,
   POOLER_KEY,
@@ -22,9 +22,9 @@ import {
 import { type GivenPassword, presentUsers } from '../../api/spec-users.ts';
 import { identityOf } from '../../kubernetes/client-interface.ts';
 import { followerGroupName } from '../../mysql/group/follower-group-uuids.ts';
-import { NEVER_PRUNED, withTrackedMetadata } from './common-metadata.ts';
-import type { ObjectChange } from './object-change.ts';
+import type { ObjectChange } from './diff-live-and-desired-object.ts';
 import { isOwnedBy, ownerReference } from './owner-references.ts';
+import { NEVER_PRUNED, withTrackedMetadata } from './secret-and-pvc-common-metadata.ts';
 
 /** The values of a Secret by key. */
 type Values = Readonly<Record<string, string>>;

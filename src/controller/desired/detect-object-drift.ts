@@ -5,7 +5,7 @@
  */
 import { createHmac, hash } from 'node:crypto';
 import type { KubernetesObject } from '../../api/kubernetes-object.ts';
-import { ANNOTATION } from '../../api/names.ts';
+import { ANNOTATION } from '../../api/object-names-labels-and-ports.ts';
 import { quantity } from '../../kubernetes/quantity.ts';
 import { isRecord } from '../../util/is-record.ts';
 

@@ -5,7 +5,7 @@
 import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1.d.ts';
 import type { Named } from '../../api/kubernetes-object.ts';
 import type { Mysql } from '../../api/mysql.ts';
-import { disruptionBudgetName, selectorLabels } from '../../api/names.ts';
+import { disruptionBudgetName, selectorLabels } from '../../api/object-names-labels-and-ports.ts';
 import { withoutDoorbell } from './exclude-doorbell-from-selectors.ts';
 import { ownedMetadata } from './owner-references.ts';
 

@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import { aCluster } from '../../../test/support/cluster.ts';
 import { aMysql } from '../../../test/support/settings.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
-import { ANNOTATION } from '../../api/names.ts';
+import { ANNOTATION } from '../../api/object-names-labels-and-ports.ts';
 import { revisionRecord } from './equivalent-pod-revisions.ts';
 import { ownerReference } from './owner-references.ts';
 import { podTemplate } from './pod-template.ts';

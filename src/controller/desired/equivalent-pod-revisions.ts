@@ -1,6 +1,7 @@
 /**
  * Computes the StatefulSet annotation that lists equivalent pod revisions, so that an operator upgrade
- * restarts no pod (api/statefulset-revisions.ts). This revision record is written together with the template.
+ * restarts no pod (api/up-to-date-statefulset-revisions.ts). This revision record is written together with
+ * the template.
  */
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { PodTemplateSpec } from 'kubernetes-types/core/v1.d.ts';
@@ -12,7 +13,7 @@ import {
   type RevisionRecord,
   restartedAt,
   revisionRecordOn,
-} from '../../api/statefulset-revisions.ts';
+} from '../../api/up-to-date-statefulset-revisions.ts';
 import { digest } from './detect-object-drift.ts';
 
 /**

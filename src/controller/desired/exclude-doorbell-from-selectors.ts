@@ -5,7 +5,7 @@
  */
 import type { PodSpec } from 'kubernetes-types/core/v1.d.ts';
 import type { LabelSelector } from 'kubernetes-types/meta/v1.d.ts';
-import { LABEL } from '../../api/names.ts';
+import { LABEL } from '../../api/object-names-labels-and-ports.ts';
 
 export const withoutDoorbell = (selector: LabelSelector): LabelSelector => ({
   ...selector,

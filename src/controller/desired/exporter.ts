@@ -4,7 +4,7 @@
  */
 import type { Container, ResourceRequirements } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql, MysqlSpec } from '../../api/mysql.ts';
-import { METRICS_PORT, SQL_PORT, secretName } from '../../api/names.ts';
+import { METRICS_PORT, SQL_PORT, secretName } from '../../api/object-names-labels-and-ports.ts';
 import { METRICS_USER } from '../../api/operator-account-names.ts';
 import { METRICS_KEY } from '../../api/secret-keys-and-values.ts';
 import type { PodDefaults } from './operator-settings-types.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aCluster } from '../../../test/support/cluster.ts';
-import { selectorLabels } from '../../api/names.ts';
+import { selectorLabels } from '../../api/object-names-labels-and-ports.ts';
 import { backupJob } from '../features/backup/desired-cronjobs.ts';
 import { restoreJob } from '../features/backup/desired-restore.ts';
 

@@ -15,16 +15,16 @@ import {
   nodesServiceName,
   podName,
   SQL_PORT,
-} from '../../api/names.ts';
+} from '../../api/object-names-labels-and-ports.ts';
 import { credentialKeys, storeEnv } from '../../api/object-store-env.ts';
 import { NOT_BACKED_UP } from '../../api/velero-labels.ts';
 import type { VolumesAndMounts } from '../features/follow/desired.ts';
 import { digest } from './detect-object-drift.ts';
-import { jobAffinity, jobAnnotations, jobLabels } from './job-placement.ts';
+import { jobAffinity, jobAnnotations, jobLabels } from './job-affinity-and-metadata.ts';
+import { timeZoneParts } from './job-mysqld-time-zone.ts';
 import { jobResources } from './job-resources.ts';
 import { withCleanup } from './job-scratch-volume-cleanup.ts';
 import { JOB_SERVER_CONTAINER, type JobKind, type Step } from './job-step-types.ts';
-import { timeZoneParts } from './job-time-zone.ts';
 import type { PodDefaults } from './operator-settings-types.ts';
 import { withCommonMetadata } from './owner-references.ts';
 import { needsPasswd, PASSWD, podSecurity, restricted, withPasswd } from './pod-security.ts';

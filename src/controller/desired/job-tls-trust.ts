@@ -3,7 +3,7 @@
  * member's certificate before it sends a password (docs/adr/0024).
  */
 import type { JobTemplateSpec } from 'kubernetes-types/batch/v1.d.ts';
-import { certificateName } from '../../api/names.ts';
+import { certificateName } from '../../api/object-names-labels-and-ports.ts';
 import { EARLIER_CERTIFICATES_KEY, PAIR_KEY } from '../../api/secret-keys-and-values.ts';
 
 export function withTlsTrustMount(cluster: string, template: JobTemplateSpec): JobTemplateSpec {

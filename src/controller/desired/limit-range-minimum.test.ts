@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import { aMysql } from '../../../test/support/settings.ts';
 import type { Live } from '../../api/kubernetes-object.ts';
-import { revisionRecordOn } from '../../api/statefulset-revisions.ts';
+import { revisionRecordOn } from '../../api/up-to-date-statefulset-revisions.ts';
 import { statefulSet } from './statefulset.ts';
 
 const REFUSAL = `create Pod db-0 in StatefulSet db failed error: pods "db-0" is forbidden: [minimum cpu usage per Container is 100m, but request is 50m, \

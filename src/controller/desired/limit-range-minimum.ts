@@ -5,7 +5,7 @@
  */
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
-import { ANNOTATION } from '../../api/names.ts';
+import { ANNOTATION } from '../../api/object-names-labels-and-ports.ts';
 
 /** The minimum Kubernetes quantity for each resource name, such as `cpu` or `memory`. */
 export type ContainerMinimum = Readonly<Record<string, string>>;

@@ -4,7 +4,7 @@
  */
 import type { Container, PodSpec } from 'kubernetes-types/core/v1.d.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
-import { SERVER_CONTAINER } from '../../api/names.ts';
+import { SERVER_CONTAINER } from '../../api/object-names-labels-and-ports.ts';
 import { unprivileged } from './pod-security.ts';
 
 export function mergeUserPodTemplate(own: PodSpec, { podTemplate: user = {} }: MysqlSpec): PodSpec {

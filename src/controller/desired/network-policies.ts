@@ -24,7 +24,7 @@ import {
   poolerSelector,
   SQL_PORT,
   selectorLabels,
-} from '../../api/names.ts';
+} from '../../api/object-names-labels-and-ports.ts';
 import type { DesiredSettings } from './operator-settings-types.ts';
 import { ownedMetadata } from './owner-references.ts';
 

@@ -27,7 +27,7 @@ import {
   secretName,
   statefulSetName,
   verifyName,
-} from '../../api/names.ts';
+} from '../../api/object-names-labels-and-ports.ts';
 import { mayHavePooler } from '../../api/pooler-sizing.ts';
 import type { GivenPassword } from '../../api/spec-users.ts';
 import type { Kind, Kinds, Live, Named } from '../../kubernetes/client-interface.ts';
@@ -40,10 +40,10 @@ import { tlsChange } from './certificate-secret.ts';
 import { configMap } from './config-map.ts';
 import type { LegacyScriptReaders } from './config-map-scripts.ts';
 import { secretChange, suppliedPasswordEntries } from './credentials-secret.ts';
+import { type ObjectChange, objectChangeFor } from './diff-live-and-desired-object.ts';
 import { disruptionBudget } from './disruption-budget.ts';
 import { rollbackNetworkPolicy } from './legacy/rollback-network-policy.ts';
 import { networkPolicy } from './network-policies.ts';
-import { type ObjectChange, objectChangeFor } from './object-change.ts';
 import type { DesiredSettings, Membership } from './operator-settings-types.ts';
 import { isOurs } from './owner-references.ts';
 import { nodesService, primaryService, readService } from './services.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aMysql } from '../../../test/support/settings.ts';
-import { LABEL } from '../../api/names.ts';
+import { LABEL } from '../../api/object-names-labels-and-ports.ts';
 import { isOurs, ownerReference } from './owner-references.ts';
 
 const mysql = aMysql();

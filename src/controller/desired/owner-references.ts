@@ -5,7 +5,7 @@
 import type { ObjectMeta, OwnerReference } from 'kubernetes-types/meta/v1.d.ts';
 import { controllerOf, type KubernetesObject, type Live, type Named } from '../../api/kubernetes-object.ts';
 import type { Mysql } from '../../api/mysql.ts';
-import { API_VERSION, KIND, LABEL, ownedLabels } from '../../api/names.ts';
+import { API_VERSION, KIND, LABEL, ownedLabels } from '../../api/object-names-labels-and-ports.ts';
 
 /**
  * Returns a controller reference to the Mysql. blockOwnerDeletion is false, because true needs the permission

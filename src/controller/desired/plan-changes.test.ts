@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aCluster, settings } from '../../../test/support/cluster.ts';
 import { PAIR } from '../../../test/support/pair.ts';
-import { ANNOTATION } from '../../api/names.ts';
+import { ANNOTATION } from '../../api/object-names-labels-and-ports.ts';
 import type { Observed } from '../observe/observed.ts';
 import type { LiveOwnedObjects } from './owned-objects-table.ts';
 import { planObjectChanges } from './plan-changes.ts';

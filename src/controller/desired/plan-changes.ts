@@ -2,7 +2,7 @@
 
 import type { PersistentVolumeClaim, Pod } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
-import { ANNOTATION, parsePodName, podName } from '../../api/names.ts';
+import { ANNOTATION, parsePodName, podName } from '../../api/object-names-labels-and-ports.ts';
 import { SECRET_KEY, valueIn } from '../../api/secret-keys-and-values.ts';
 import { isStopped, type SleepRecord } from '../../api/sleep-state-annotation.ts';
 import { identityOf, type Live } from '../../kubernetes/client-interface.ts';
@@ -12,7 +12,7 @@ import type { MemberReport } from '../../mysql/members-interface.ts';
 import { isSeeding } from '../features/backup/desired-restore.ts';
 import { legacyScriptReaders } from './config-map-scripts.ts';
 import { groupNameOf } from './credentials-secret.ts';
-import type { ObjectChange } from './object-change.ts';
+import type { ObjectChange } from './diff-live-and-desired-object.ts';
 import type { DesiredSettings, Membership } from './operator-settings-types.ts';
 import { type BuildInput, hasOwnPooler, type LiveOwnedObjects, owned } from './owned-objects-table.ts';
 import { isOurs } from './owner-references.ts';

@@ -5,7 +5,7 @@
 import { posix } from 'node:path';
 import type { Container } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
-import { listOf } from './job-placement.ts';
+import { listOf } from './job-affinity-and-metadata.ts';
 import { baseMemberPodSpec } from './pod-template.ts';
 
 const FIELD = 'spec.podTemplate';

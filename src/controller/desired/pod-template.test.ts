@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { PodTemplateSpec } from 'kubernetes-types/core/v1.d.ts';
 import { aMysql } from '../../../test/support/settings.ts';
-import { ANNOTATION, LABEL } from '../../api/names.ts';
+import { ANNOTATION, LABEL } from '../../api/object-names-labels-and-ports.ts';
 import { AGENT_NODE_FLAGS } from '../features/agent/desired-container.ts';
 import { podTemplate } from './pod-template.ts';
 

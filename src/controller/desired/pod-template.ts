@@ -26,7 +26,7 @@ import {
   SQL_PORT,
   secretName,
   selectorLabels,
-} from '../../api/names.ts';
+} from '../../api/object-names-labels-and-ports.ts';
 import { PAIR_KEY } from '../../api/secret-keys-and-values.ts';
 import { agentContainer } from '../features/agent/desired-container.ts';
 import { followVolumesAndMounts } from '../features/follow/desired.ts';

@@ -11,7 +11,7 @@ import {
   readServiceName,
   SQL_PORT,
   selectorLabels,
-} from '../../api/names.ts';
+} from '../../api/object-names-labels-and-ports.ts';
 import { ownedMetadata } from './owner-references.ts';
 
 /**

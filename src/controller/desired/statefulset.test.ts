@@ -4,7 +4,7 @@ import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import { aMysql } from '../../../test/support/settings.ts';
 import type { Live } from '../../api/kubernetes-object.ts';
 import type { Mysql } from '../../api/mysql.ts';
-import { ANNOTATION } from '../../api/names.ts';
+import { ANNOTATION } from '../../api/object-names-labels-and-ports.ts';
 import { ownerReference } from './owner-references.ts';
 import { podTemplate } from './pod-template.ts';
 import { statefulSet } from './statefulset.ts';

@@ -10,14 +10,19 @@ import { agentContainerOf } from '../../api/find-agent-container.ts';
 import type { Live, Named } from '../../api/kubernetes-object.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { DEFAULT_STORAGE } from '../../api/mysql.ts';
-import { ANNOTATION, nodesServiceName, selectorLabels, statefulSetName } from '../../api/names.ts';
+import {
+  ANNOTATION,
+  nodesServiceName,
+  selectorLabels,
+  statefulSetName,
+} from '../../api/object-names-labels-and-ports.ts';
 import { NOT_BACKED_UP } from '../../api/velero-labels.ts';
-import { withTrackedMetadata } from './common-metadata.ts';
 import { revisionRecord } from './equivalent-pod-revisions.ts';
 import { containerMinimum, minimumAnnotation } from './limit-range-minimum.ts';
 import type { Membership, PodDefaults } from './operator-settings-types.ts';
 import { ownedMetadata } from './owner-references.ts';
 import { podTemplate } from './pod-template.ts';
+import { withTrackedMetadata } from './secret-and-pvc-common-metadata.ts';
 import { withMinimum } from './split-member-resources.ts';
 
 /**

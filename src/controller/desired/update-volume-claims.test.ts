@@ -4,7 +4,7 @@ import type { PersistentVolumeClaim } from 'kubernetes-types/core/v1.d.ts';
 import type { OwnerReference } from 'kubernetes-types/meta/v1.d.ts';
 import { aMysql } from '../../../test/support/settings.ts';
 import type { Live } from '../../api/kubernetes-object.ts';
-import { selectorLabels } from '../../api/names.ts';
+import { selectorLabels } from '../../api/object-names-labels-and-ports.ts';
 import { ownerReference } from './owner-references.ts';
 import { updatedClaim } from './update-volume-claims.ts';
 

@@ -2,9 +2,9 @@
  * Translates spec.databases and spec.users into the databases, accounts and grants to set up on the primary.
  */
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
-import { ensureAbsentRequestIds } from '../../api/drop-requests.ts';
+import { ensureAbsentRequestIds } from '../../api/ensure-absent-requests.ts';
 import type { Mysql } from '../../api/mysql.ts';
-import { connectionSecretName } from '../../api/names.ts';
+import { connectionSecretName } from '../../api/object-names-labels-and-ports.ts';
 import { passwordKey, SECRET_KEY, valueIn } from '../../api/secret-keys-and-values.ts';
 import { databasesOf, fieldOf, presentUsers, type User } from '../../api/spec-users.ts';
 import type { Grant, RefusedEntries, WantedUser, WantedUsers } from '../../mysql/members-interface.ts';

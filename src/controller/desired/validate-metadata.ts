@@ -3,7 +3,7 @@
  * invalid syntax, which the API server would reject on each object without naming the spec's field.
  */
 import type { MysqlSpec } from '../../api/mysql.ts';
-import { DOMAIN, ownedLabels } from '../../api/names.ts';
+import { DOMAIN, ownedLabels } from '../../api/object-names-labels-and-ports.ts';
 
 /**
  * The syntax of a label's name or value (Kubernetes documentation, Labels and Selectors: syntax and character

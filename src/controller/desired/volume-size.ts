@@ -7,7 +7,7 @@ import type { PersistentVolumeClaim } from 'kubernetes-types/core/v1.d.ts';
 import type { Live } from '../../api/kubernetes-object.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { specSize } from '../../api/mysql.ts';
-import { parsePodName, podName } from '../../api/names.ts';
+import { parsePodName, podName } from '../../api/object-names-labels-and-ports.ts';
 import { quantity } from '../../kubernetes/quantity.ts';
 import type { MemberReport } from '../../mysql/members-interface.ts';
 import { NEARLY_FULL_PERCENT, usageIn } from '../../mysql/report/volume-usage.ts';

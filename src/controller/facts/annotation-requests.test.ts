@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { aCluster, gtids, NOW, secondsAgo } from '../../../test/support/cluster.ts';
 import { requestId } from '../../api/consent-annotations.ts';
 import type { MysqlStatus } from '../../api/mysql.ts';
-import { ANNOTATION } from '../../api/names.ts';
+import { ANNOTATION } from '../../api/object-names-labels-and-ports.ts';
 import { followConfigMapEntries } from '../features/follow/desired.ts';
 import type { Observed } from '../observe/observed.ts';
 import { factsOf } from './facts.ts';

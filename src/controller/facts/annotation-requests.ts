@@ -12,7 +12,7 @@ import {
   requestId,
 } from '../../api/consent-annotations.ts';
 import type { Mysql } from '../../api/mysql.ts';
-import { ANNOTATION } from '../../api/names.ts';
+import { ANNOTATION } from '../../api/object-names-labels-and-ports.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import type { Observed } from '../observe/observed.ts';
 

@@ -5,10 +5,10 @@
 
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { contains, type GtidSet, union } from '../../mysql/gtid.ts';
-import type { Claim } from './claims-and-lost-data.ts';
 import { isStuckApplying } from './join-backoff.ts';
 import { holdsData, isResponding, type MemberView, type RespondingMember } from './member-view.ts';
 import { preferredBootstrapMember } from './preferred-bootstrap-member.ts';
+import type { Claim } from './volume-claims-and-lost-members.ts';
 
 export interface BootstrapPlan {
   /**

@@ -1,7 +1,7 @@
 /** Derives `status.tls`: the expiry of the members' certificate, and warnings about it. */
 
 import type { MysqlStatus } from '../../api/mysql.ts';
-import { certificateName } from '../../api/names.ts';
+import { certificateName } from '../../api/object-names-labels-and-ports.ts';
 import { certificateIn, PAIR_KEY, textIn } from '../../api/secret-keys-and-values.ts';
 import { timestamp } from '../../api/timestamp.ts';
 import { tlsKeyPairIn } from '../desired/validate-tls-key-pair.ts';

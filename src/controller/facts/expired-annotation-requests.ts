@@ -5,13 +5,13 @@
 
 import { REQUESTS, type RequestKey, recordedRequest } from '../../api/consent-annotations.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
-import { ANNOTATION, LOST_SOURCE } from '../../api/names.ts';
+import { ANNOTATION, LOST_SOURCE } from '../../api/object-names-labels-and-ports.ts';
 import { millisOf } from '../../api/timestamp.ts';
-import type { Group } from '../../mysql/group/quorum.ts';
+import type { Group } from '../../mysql/group/group-from-majority-view.ts';
 import type { Follow } from '../features/follow/facts.ts';
 import type { Observed } from '../observe/observed.ts';
-import type { Claim } from './claims-and-lost-data.ts';
 import { isErrant, type MemberView } from './member-view.ts';
+import type { Claim } from './volume-claims-and-lost-members.ts';
 
 interface ExpiryInput {
   readonly observed: Observed;

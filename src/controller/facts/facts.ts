@@ -6,12 +6,12 @@
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import { openRequestValue, type Requests } from '../../api/consent-annotations.ts';
 import type { BootstrapRecord, MysqlSpec, MysqlStatus } from '../../api/mysql.ts';
-import { ANNOTATION, LOST_SOURCE, parsePodName } from '../../api/names.ts';
+import { ANNOTATION, LOST_SOURCE, parsePodName } from '../../api/object-names-labels-and-ports.ts';
 import { timestamp } from '../../api/timestamp.ts';
 import type { Live } from '../../kubernetes/client-interface.ts';
 import type { InitSqlProgress } from '../../mysql/agent-protocol/init-sql-progress-codec.ts';
 import { compareVersions } from '../../mysql/dialect-for-version.ts';
-import { type Group, inSomeGroup, quorateGroup } from '../../mysql/group/quorum.ts';
+import { type Group, inSomeGroup, quorateGroup } from '../../mysql/group/group-from-majority-view.ts';
 import { EMPTY, parseGtidSet, union } from '../../mysql/gtid.ts';
 import type { MemberReport, SuccessfulReport } from '../../mysql/members-interface.ts';
 import type { Membership } from '../desired/operator-settings-types.ts';
@@ -32,11 +32,11 @@ import type { Observed } from '../observe/observed.ts';
 import { requestsOf, withOpenRequests, withRequestsMarkedDone } from './annotation-requests.ts';
 import { type BootstrapPlan, bootstrapPlanOf } from './bootstrap-plan.ts';
 import { certificateExpiryStatus } from './certificate-expiry.ts';
-import { type Claim, claimFrom, lostMembers, withoutLostGroups } from './claims-and-lost-data.ts';
-import { type TableDefinitionFacts, tableDefinitionFactsOf } from './differing-tables.ts';
+import { type TableDefinitionFacts, tableDefinitionFactsOf } from './differing-table-definitions.ts';
 import { expiredRequests } from './expired-annotation-requests.ts';
 import { type ForeignObject, foreignObjects } from './foreign-objects.ts';
 import { initSqlOf } from './init-sql-progress.ts';
+import { knownWrittenGtids } from './known-written-gtids.ts';
 import { accountsLockOn } from './locks-blocking-user-changes.ts';
 import { membershipOf, sizeBeforeStopOn } from './member-count.ts';
 import { type MemberContext, type MemberView, memberViewOf, transactionsOf } from './member-view.ts';
@@ -45,8 +45,8 @@ import { type PendingJob, pendingJobsOf } from './pending-jobs.ts';
 import { withBootstrapMarkedDone } from './preferred-bootstrap-member.ts';
 import { type SettingsFacts, unsafeSettingsFactsOf } from './unsafe-settings.ts';
 import { type UserSyncState, userSyncStateOf } from './user-sync-state.ts';
+import { type Claim, claimFrom, lostMembers, withoutLostGroups } from './volume-claims-and-lost-members.ts';
 import { storageOf } from './volume-usage-status.ts';
-import { knownWrittenGtids } from './written-transactions.ts';
 
 export interface Facts {
   /** The objects and reports that the facts were derived from. Rules read it for what no fact covers. */

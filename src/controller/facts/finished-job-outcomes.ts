@@ -2,8 +2,8 @@
 
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { controllerOf } from '../../api/kubernetes-object.ts';
-import { ANNOTATION, LABEL } from '../../api/names.ts';
-import { containerStatusesOf, finishedAtMs } from '../../api/pod-termination.ts';
+import { ANNOTATION, LABEL } from '../../api/object-names-labels-and-ports.ts';
+import { containerStatusesOf, finishedAtMs } from '../../api/pod-termination-times.ts';
 import { parseTerminationMessage, type TerminationMessage } from '../../backup/status/termination-message.ts';
 import type { Live } from '../../kubernetes/client-interface.ts';
 import { redactedLog } from '../../mysql/sql/redact.ts';

@@ -3,7 +3,7 @@
  * change triggers another reconcile.
  */
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
-import { SERVER_CONTAINER } from '../../api/names.ts';
+import { SERVER_CONTAINER } from '../../api/object-names-labels-and-ports.ts';
 import { count, type GtidSet, parseGtidSet, subtract } from '../../mysql/gtid.ts';
 import type { MemberReport } from '../../mysql/members-interface.ts';
 import { isServer } from './pod-trouble.ts';

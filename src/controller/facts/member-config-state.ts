@@ -4,7 +4,7 @@
  * when the agent's values cannot be read.
  */
 import type { Pod, PodTemplateSpec } from 'kubernetes-types/core/v1.d.ts';
-import { ANNOTATION } from '../../api/names.ts';
+import { ANNOTATION } from '../../api/object-names-labels-and-ports.ts';
 import { readValue } from '../../mysql/agent-protocol/agent-published-values.ts';
 import type { SuccessfulReport } from '../../mysql/members-interface.ts';
 import { NO_CONFIG } from '../desired/config-digest.ts';

@@ -3,10 +3,10 @@
  * Recovery from a full outage relies on that count and not on `spec.size`, so only a rule may change it.
  */
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
-import { ANNOTATION, MAX_MEMBERS } from '../../api/names.ts';
+import { ANNOTATION, MAX_MEMBERS } from '../../api/object-names-labels-and-ports.ts';
 import type { Live } from '../../kubernetes/client-interface.ts';
 import type { Membership } from '../desired/operator-settings-types.ts';
-import type { Claim } from './claims-and-lost-data.ts';
+import type { Claim } from './volume-claims-and-lost-members.ts';
 
 /**
  * Returns the number of members that a hibernated cluster had, from the StatefulSet's annotation. The

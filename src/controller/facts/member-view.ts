@@ -1,12 +1,12 @@
 /** Combines a member's pod, its own report and the group's view of it into one MemberView. */
 
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
-import { podName } from '../../api/names.ts';
-import { upToDateRevisions } from '../../api/statefulset-revisions.ts';
+import { podName } from '../../api/object-names-labels-and-ports.ts';
+import { upToDateRevisions } from '../../api/up-to-date-statefulset-revisions.ts';
 import type { Live } from '../../kubernetes/client-interface.ts';
 import type { Lag } from '../../mysql/agent-protocol/replica-lag-codecs.ts';
 import type { Blocker } from '../../mysql/agent-protocol/write-blocker-reasons.ts';
-import { type Group, inSomeGroup } from '../../mysql/group/quorum.ts';
+import { type Group, inSomeGroup } from '../../mysql/group/group-from-majority-view.ts';
 import { withoutMarkers } from '../../mysql/group/timeline-marker-gtids.ts';
 import { EMPTY, type GtidSet, isEmpty, parseGtidSet, subtract, union } from '../../mysql/gtid.ts';
 import { memberOf } from '../../mysql/member-from-pod.ts';

@@ -5,7 +5,7 @@
 import type { ContainerStatus, Pod } from 'kubernetes-types/core/v1.d.ts';
 import { controllerOf, type Live } from '../../api/kubernetes-object.ts';
 import type { MysqlStatus } from '../../api/mysql.ts';
-import { containerStatusesOf, terminationDeadlineMs } from '../../api/pod-termination.ts';
+import { containerStatusesOf, terminationDeadlineMs } from '../../api/pod-termination-times.ts';
 import { hasNode, type StalledJob, stepsOf, USUAL_WAIT_MS } from '../observe/find-stalled-jobs.ts';
 import type { Observed } from '../observe/observed.ts';
 import { sentence } from './format-sentence.ts';

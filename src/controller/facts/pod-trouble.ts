@@ -2,7 +2,7 @@
 
 import type { ContainerStatus, Pod } from 'kubernetes-types/core/v1.d.ts';
 import { agentContainerOf } from '../../api/find-agent-container.ts';
-import { SERVER_CONTAINER } from '../../api/names.ts';
+import { SERVER_CONTAINER } from '../../api/object-names-labels-and-ports.ts';
 import { redactedEntry } from '../../mysql/sql/redact.ts';
 import { isEnoughMemory, MIN_MEMORY } from '../desired/minimum-memory.ts';
 import { memoryLimitOf } from '../desired/split-member-resources.ts';

@@ -5,7 +5,7 @@
 
 import { conditionOf } from '../../api/mysql.ts';
 import { isReady } from '../../api/pod-readiness.ts';
-import { seesMajority } from '../../mysql/group/quorum.ts';
+import { seesMajority } from '../../mysql/group/group-from-majority-view.ts';
 import type { Facts } from './facts.ts';
 import type { MemberView } from './member-view.ts';
 

@@ -8,7 +8,7 @@ import { readValue } from '../../mysql/agent-protocol/agent-published-values.ts'
 import { canClone, compareVersions } from '../../mysql/dialect-for-version.ts';
 import { isResourceError, showsExtraData } from '../../mysql/group/applier-error.ts';
 import { contains, parseGtidSet } from '../../mysql/gtid.ts';
-import { isDataCopyReplaced } from './differing-tables.ts';
+import { isDataCopyReplaced } from './differing-table-definitions.ts';
 import type { Facts } from './facts.ts';
 import type { MemberView, RespondingMember } from './member-view.ts';
 import { harmOf } from './unsafe-settings.ts';

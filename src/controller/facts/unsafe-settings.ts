@@ -6,7 +6,7 @@
 
 import { openRequestValue } from '../../api/consent-annotations.ts';
 import type { MysqlStatus } from '../../api/mysql.ts';
-import { ANNOTATION, podName } from '../../api/names.ts';
+import { ANNOTATION, podName } from '../../api/object-names-labels-and-ports.ts';
 import type { ProtectionReason } from '../../api/reasons.ts';
 import { timestamp } from '../../api/timestamp.ts';
 import { BINLOG_OPTIONS } from '../../mysql/config/read-safety-settings.ts';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { NetworkPolicySpec } from 'kubernetes-types/networking/v1.d.ts';
 import { aCluster } from '../../../test/support/cluster.ts';
 import { aMysql, someSettings } from '../../../test/support/settings.ts';
-import { LABEL, selectorLabels } from '../../api/names.ts';
+import { LABEL, selectorLabels } from '../../api/object-names-labels-and-ports.ts';
 import type { Cluster } from '../../kubernetes/client-interface.ts';
 import type { Member, Members } from '../../mysql/members-interface.ts';
 import { networkPolicy } from '../desired/network-policies.ts';

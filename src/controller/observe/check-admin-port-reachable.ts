@@ -8,7 +8,7 @@ import type {
   NetworkPolicyPeer,
   NetworkPolicyPort,
 } from 'kubernetes-types/networking/v1.d.ts';
-import { ADMIN_PORT, LABEL } from '../../api/names.ts';
+import { ADMIN_PORT, LABEL } from '../../api/object-names-labels-and-ports.ts';
 import type { Cluster } from '../../kubernetes/client-interface.ts';
 import { type Labels, matchesLabelSelector } from '../../kubernetes/match-label-selector.ts';
 import { compareVersions } from '../../mysql/dialect-for-version.ts';

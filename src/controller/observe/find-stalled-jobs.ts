@@ -5,7 +5,7 @@
 import type { Job } from 'kubernetes-types/batch/v1.d.ts';
 import type { ContainerStatus, Event, Pod } from 'kubernetes-types/core/v1.d.ts';
 import { controllerOf } from '../../api/kubernetes-object.ts';
-import { containerStatusesOf, finishedAtMs, terminationDeadlineMs } from '../../api/pod-termination.ts';
+import { containerStatusesOf, finishedAtMs, terminationDeadlineMs } from '../../api/pod-termination-times.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import type { Cluster, Kind, Live } from '../../kubernetes/client-interface.ts';
 

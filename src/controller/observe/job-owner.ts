@@ -2,7 +2,7 @@
  * Looks up the Mysql to which a Job belongs. An event has only the Job's name, and a user who creates a Job
  * from a CronJob can choose any name.
  */
-import { LABEL, type MysqlRef } from '../../api/names.ts';
+import { LABEL, type MysqlRef } from '../../api/object-names-labels-and-ports.ts';
 import type { Cluster } from '../../kubernetes/client-interface.ts';
 
 /**

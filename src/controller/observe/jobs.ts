@@ -2,7 +2,7 @@
 import type { CronJob, Job } from 'kubernetes-types/batch/v1.d.ts';
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
-import { FIELD_MANAGER, jobSelector, LABEL, restoreName } from '../../api/names.ts';
+import { FIELD_MANAGER, jobSelector, LABEL, restoreName } from '../../api/object-names-labels-and-ports.ts';
 import { isFromVelero } from '../../api/velero-labels.ts';
 import type { Cluster, Live } from '../../kubernetes/client-interface.ts';
 import { backupDueNow, type DueBackup } from '../features/backup/desired-automatic-backup-triggers.ts';

@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aConvergedStage, aStage, REF, type Stage, signal } from '../../../test/support/stage.ts';
-import { ANNOTATION, API_VERSION, secretName, selectorLabels } from '../../api/names.ts';
+import {
+  ANNOTATION,
+  API_VERSION,
+  secretName,
+  selectorLabels,
+} from '../../api/object-names-labels-and-ports.ts';
 import { textAt } from '../../dev/fakes/kubernetes/index.ts';
 import { observe } from './observe.ts';
 

@@ -16,7 +16,7 @@ import {
   parsePodName,
   selectorLabels,
   statefulSetName,
-} from '../../api/names.ts';
+} from '../../api/object-names-labels-and-ports.ts';
 import { isStopped, sleepRecordOn } from '../../api/sleep-state-annotation.ts';
 import { presentUsers } from '../../api/spec-users.ts';
 import type { Cluster, Live } from '../../kubernetes/client-interface.ts';

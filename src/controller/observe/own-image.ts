@@ -3,7 +3,7 @@
  * operator's version.
  */
 
-import { FIELD_MANAGER, LABEL } from '../../api/names.ts';
+import { FIELD_MANAGER, LABEL } from '../../api/object-names-labels-and-ports.ts';
 import type { Cluster } from '../../kubernetes/client-interface.ts';
 
 interface OwnPod {

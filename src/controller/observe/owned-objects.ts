@@ -1,7 +1,7 @@
 /** Reads the objects that a Mysql owns (desired/owned-objects-table.ts), by their names. */
 
 import type { Mysql } from '../../api/mysql.ts';
-import { selectorLabels } from '../../api/names.ts';
+import { selectorLabels } from '../../api/object-names-labels-and-ports.ts';
 import type { Cluster, Kind, Live } from '../../kubernetes/client-interface.ts';
 import { type LiveOwnedObjects, owned } from '../desired/owned-objects-table.ts';
 

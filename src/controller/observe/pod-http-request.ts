@@ -2,7 +2,7 @@
  * Sends an HTTP request to one of the operator's programs in a user's namespace. Users can replace those
  * pods, so the response is limited in size and time.
  */
-import { send } from '../../runtime/http/send.ts';
+import { send } from '../../runtime/http/send-internal-request.ts';
 
 const MAX_RESPONSE_BYTES = 1_024;
 

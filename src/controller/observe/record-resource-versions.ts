@@ -2,7 +2,7 @@
  * Builds `status.observedVersions`: the versions of the unwatched objects, such as Secrets, that a reconcile
  * has read or found missing.
  */
-import { connectionSecretName } from '../../api/names.ts';
+import { connectionSecretName } from '../../api/object-names-labels-and-ports.ts';
 import { presentUsers } from '../../api/spec-users.ts';
 import {
   COMPARED_KINDS,

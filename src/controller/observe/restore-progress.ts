@@ -1,6 +1,6 @@
 /** Reads the progress of a restore, which its pod serves over HTTP during the download. */
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
-import { PROGRESS_PORT } from '../../api/names.ts';
+import { PROGRESS_PORT } from '../../api/object-names-labels-and-ports.ts';
 import { queryPod } from './pod-http-request.ts';
 
 /**

@@ -4,7 +4,7 @@
  */
 import { databaseName, type MysqlDatabase, mysqlOf } from '../../api/database.ts';
 import type { Mysql } from '../../api/mysql.ts';
-import { refKey, refOf } from '../../api/names.ts';
+import { refKey, refOf } from '../../api/object-names-labels-and-ports.ts';
 import type { Cluster } from '../../kubernetes/client-interface.ts';
 import { readDatabases, splitByAdmission } from '../../kubernetes/list-and-admit-mysql-databases.ts';
 import { ownerKey } from '../../mysql/accounts/tenant-owners-table.ts';

@@ -4,7 +4,7 @@
  */
 
 import type { MysqlStatus } from '../../api/mysql.ts';
-import { agentName } from '../../api/names.ts';
+import { agentName } from '../../api/object-names-labels-and-ports.ts';
 import { readValue } from '../../mysql/agent-protocol/agent-published-values.ts';
 import type { Facts } from '../facts/facts.ts';
 

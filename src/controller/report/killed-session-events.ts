@@ -2,7 +2,7 @@
 import { conditionOf } from '../../api/mysql.ts';
 import { asFailure, type Failure } from '../../errors.ts';
 import type { Cluster, EventToRecord } from '../../kubernetes/client-interface.ts';
-import { describeEnded, type EndedSessions } from '../../mysql/activity/end-overdue-sessions.ts';
+import { describeEnded, type EndedSessions } from '../../mysql/activity/kill-overdue-switchover-blockers.ts';
 import { sessionsEndedByAgents } from '../decide/delay-changes-for-sessions.ts';
 import type { Facts } from '../facts/facts.ts';
 

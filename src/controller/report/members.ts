@@ -1,6 +1,6 @@
 /** The status fields that describe the members: their states, which of them serve, and their volumes. */
 import type { MemberStatus, MysqlStatus } from '../../api/mysql.ts';
-import { podName } from '../../api/names.ts';
+import { podName } from '../../api/object-names-labels-and-ports.ts';
 import { isAsleep } from '../../api/sleep-state-annotation.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import { readValue } from '../../mysql/agent-protocol/agent-published-values.ts';

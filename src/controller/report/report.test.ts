@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aStage, REF, type Stage, signal } from '../../../test/support/stage.ts';
-import { API_VERSION } from '../../api/names.ts';
+import { API_VERSION } from '../../api/object-names-labels-and-ports.ts';
 import { decide } from '../decide/decide.ts';
 import { factsOf } from '../facts/facts.ts';
 import { observe } from '../observe/observe.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aCluster, type ClusterBuilder, gtids, ownGtids, secondsAgo } from '../../../test/support/cluster.ts';
-import { ANNOTATION } from '../../api/names.ts';
+import { ANNOTATION } from '../../api/object-names-labels-and-ports.ts';
 import { resyncStatus } from './resync-status.ts';
 import { sameStatus, statusOf } from './status.ts';
 

@@ -4,9 +4,9 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { ensureAbsentRequestIds } from '../../api/drop-requests.ts';
+import { ensureAbsentRequestIds } from '../../api/ensure-absent-requests.ts';
 import type { MysqlStatus } from '../../api/mysql.ts';
-import { connectionSecretName, selectorLabels } from '../../api/names.ts';
+import { connectionSecretName, selectorLabels } from '../../api/object-names-labels-and-ports.ts';
 import { presentUsers } from '../../api/spec-users.ts';
 import type { Failure } from '../../errors.ts';
 import { truncateText } from '../../util/truncate-text.ts';

@@ -3,7 +3,7 @@
  * is created or deleted, and a new adapter does not report earlier changes. It does send events about adapter
  * pods, so each of those makes the reconciler scan for unreconciled specs.
  */
-import { type MysqlRef, refOf } from '../../api/names.ts';
+import { type MysqlRef, refOf } from '../../api/object-names-labels-and-ports.ts';
 import type { Cluster } from '../../kubernetes/client-interface.ts';
 import type { ReconcileResult } from '../../runtime/server/reconcile-result.ts';
 import { unreconciledEdit } from './unreconciled-edits.ts';

@@ -8,7 +8,7 @@ import { doubtOf } from '../../../test/support/doubt.ts';
 import { deleteObject, editObject, runNow } from '../../../test/support/hands.ts';
 import { aProtectedStage, STORE } from '../../../test/support/protected.ts';
 import { aConvergedStage, isWrite, REF, type Stage } from '../../../test/support/stage.ts';
-import { LABEL } from '../../api/names.ts';
+import { LABEL } from '../../api/object-names-labels-and-ports.ts';
 import { issueTlsCertificate } from '../certificate-issuer.ts';
 import { resyncStatus } from '../report/resync-status.ts';
 

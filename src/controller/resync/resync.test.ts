@@ -7,9 +7,9 @@ import { test } from 'node:test';
 import { aDatabase, aNamespace } from '../../../test/support/databases.ts';
 import { applyMysql } from '../../../test/support/hands.ts';
 import { aStage, signal } from '../../../test/support/stage.ts';
-import { API_VERSION, KIND } from '../../api/names.ts';
+import { API_VERSION, KIND } from '../../api/object-names-labels-and-ports.ts';
 import { serveCluster } from '../../dev/fakes/serve-cluster.ts';
-import { enqueueMysqlsWithChangedTenants } from '../tenants/enqueue-changed-mysqls.ts';
+import { enqueueMysqlsWithChangedTenants } from '../tenants/enqueue-mysqls-with-changed-tenants.ts';
 import { resync } from './resync.ts';
 
 test('the resync calls for the archive of each Mysql whose binary log is late, and of no other', async () => {

@@ -10,13 +10,13 @@
  */
 
 import { conditionOf, type Mysql } from '../../api/mysql.ts';
-import { LABEL, type MysqlRef, refKey, refOf } from '../../api/names.ts';
+import { LABEL, type MysqlRef, refKey, refOf } from '../../api/object-names-labels-and-ports.ts';
 import { isAsleep } from '../../api/sleep-state-annotation.ts';
 import { asFailure, type Failure } from '../../errors.ts';
 import type { Cluster } from '../../kubernetes/client-interface.ts';
 import type { Post } from '../../runtime/event/post.ts';
 import { TENANT_SCAN_SUBJECT } from '../../runtime/event/queue-job-types.ts';
-import { UnwatchedChangeDetector } from './detect-changed-objects.ts';
+import { UnwatchedChangeDetector } from './detect-changed-unwatched-objects.ts';
 import { isHourlyReconcileSlot } from './hourly-reconcile-slots.ts';
 import { reasonToReconcile } from './needs-reconcile.ts';
 import { TenantChangeDetector } from './tenant-changes.ts';

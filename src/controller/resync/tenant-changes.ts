@@ -4,7 +4,7 @@
  */
 import { currentReadyCondition, fingerprintOf, type MysqlDatabase, mysqlOf } from '../../api/database.ts';
 import type { Mysql } from '../../api/mysql.ts';
-import { refKey, refOf } from '../../api/names.ts';
+import { refKey, refOf } from '../../api/object-names-labels-and-ports.ts';
 import { isAsleep } from '../../api/sleep-state-annotation.ts';
 import { asFailure, type Failure } from '../../errors.ts';
 import type { Cluster } from '../../kubernetes/client-interface.ts';

@@ -2,7 +2,7 @@
 
 import { recordedRequest } from '../../api/consent-annotations.ts';
 import type { Mysql } from '../../api/mysql.ts';
-import { ANNOTATION } from '../../api/names.ts';
+import { ANNOTATION } from '../../api/object-names-labels-and-ports.ts';
 
 /** Returns a reason if the spec or a request annotation is waiting for the reconciler. */
 export function unreconciledEdit(mysql: Mysql): string | undefined {

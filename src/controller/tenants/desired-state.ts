@@ -12,7 +12,7 @@ import {
   wasAbsent,
 } from '../../api/database.ts';
 import type { Mysql } from '../../api/mysql.ts';
-import { connectionSecretName } from '../../api/names.ts';
+import { connectionSecretName } from '../../api/object-names-labels-and-ports.ts';
 import { databasesOf, type GivenPassword } from '../../api/spec-users.ts';
 import type { WantedUser } from '../../mysql/members-interface.ts';
 import { DEFAULT_CONNECTIONS } from '../../mysql/tenants/divide-connection-quota.ts';

@@ -4,7 +4,7 @@
  */
 import { currentReadyCondition, fingerprintOf, type MysqlDatabase, mysqlOf } from '../../api/database.ts';
 import type { MysqlStatus } from '../../api/mysql.ts';
-import { refKey, refOf } from '../../api/names.ts';
+import { refKey, refOf } from '../../api/object-names-labels-and-ports.ts';
 import { SECRET_KEY, SHARING_KEY, valueIn } from '../../api/secret-keys-and-values.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import { type Failure, Retryable } from '../../errors.ts';

@@ -2,7 +2,13 @@
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import { databaseName, type MysqlDatabase } from '../../api/database.ts';
 import { controllerOf, type Live, type Named } from '../../api/kubernetes-object.ts';
-import { API_VERSION, connectionSecretName, DATABASE_KIND, FIELD_MANAGER, LABEL } from '../../api/names.ts';
+import {
+  API_VERSION,
+  connectionSecretName,
+  DATABASE_KIND,
+  FIELD_MANAGER,
+  LABEL,
+} from '../../api/object-names-labels-and-ports.ts';
 import { Permanent } from '../../errors.ts';
 import { type Cluster, identityOf } from '../../kubernetes/client-interface.ts';
 import type { WantedUser } from '../../mysql/members-interface.ts';

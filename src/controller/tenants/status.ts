@@ -8,7 +8,7 @@ import {
   mysqlOf,
   wasAbsent,
 } from '../../api/database.ts';
-import { DATABASE_KIND, refKey } from '../../api/names.ts';
+import { DATABASE_KIND, refKey } from '../../api/object-names-labels-and-ports.ts';
 import { timestamp } from '../../api/timestamp.ts';
 import { type Cluster, identityOf } from '../../kubernetes/client-interface.ts';
 import type { TenantProblem } from '../../mysql/tenants/tenants-interface.ts';

@@ -7,12 +7,12 @@ import { assertResyncedOnce, resyncOn } from '../../../test/support/resync.ts';
 import { aStage, isWrite, REF, signal } from '../../../test/support/stage.ts';
 import { currentReadyCondition, databaseName, fitsGrant, type MysqlDatabase } from '../../api/database.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
-import { API_VERSION, DATABASE_KIND, KIND } from '../../api/names.ts';
+import { API_VERSION, DATABASE_KIND, KIND } from '../../api/object-names-labels-and-ports.ts';
 import { textIn } from '../../api/secret-keys-and-values.ts';
 import { modelledTenants } from '../../dev/fakes/mysql/index.ts';
 import type { ServerState, TenantStep } from '../../mysql/tenants/plan-types.ts';
 import { resync } from '../resync/resync.ts';
-import { enqueueMysqlsWithChangedTenants } from './enqueue-changed-mysqls.ts';
+import { enqueueMysqlsWithChangedTenants } from './enqueue-mysqls-with-changed-tenants.ts';
 
 const refAt = (path: string) => aDatabase(path).metadata;
 const aSecret = (path: string, password: string) => ({

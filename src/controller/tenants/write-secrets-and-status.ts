@@ -1,6 +1,6 @@
 /** Writes the connection Secrets and the status of each of a Mysql's MysqlDatabases. */
 import { currentReadyCondition, type DatabaseUser, type MysqlDatabase } from '../../api/database.ts';
-import { connectionSecretName } from '../../api/names.ts';
+import { connectionSecretName } from '../../api/object-names-labels-and-ports.ts';
 import type { GivenPassword } from '../../api/spec-users.ts';
 import { Permanent, Retryable } from '../../errors.ts';
 import {

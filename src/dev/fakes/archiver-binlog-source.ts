@@ -6,7 +6,7 @@
 import type { BinlogStream } from '../../backup/archiver/binlog-reader-interface.ts';
 import type { ArchiverPorts } from '../../backup/archiver/run.ts';
 import { Retryable } from '../../errors.ts';
-import { Purged } from '../../mysql/binlog/dump.ts';
+import { Purged } from '../../mysql/binlog/stream-from-member.ts';
 import { contains, type GtidSet, parseGtidSet, subtract } from '../../mysql/gtid.ts';
 import type { Member } from '../../mysql/members-interface.ts';
 import type { EmbeddedCluster } from './embedded-cluster.ts';

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
-import { ownedLabels } from '../../api/names.ts';
+import { ownedLabels } from '../../api/object-names-labels-and-ports.ts';
 import { persistTo, restoreFrom } from './cluster-state-file.ts';
 import { EmbeddedCluster, type EmbeddedOptions } from './embedded-cluster.ts';
 import {

@@ -4,7 +4,7 @@
  * resync runs as a separate process (resync-job.ts).
  */
 import { randomUUID } from 'node:crypto';
-import { API_VERSION, DATABASE_KIND, KIND, type MysqlRef } from '../../api/names.ts';
+import { API_VERSION, DATABASE_KIND, KIND, type MysqlRef } from '../../api/object-names-labels-and-ports.ts';
 import { eventHeaders } from '../../runtime/event/headers.ts';
 import { NOTIFICATION } from '../../runtime/event/route-to-mysql.ts';
 import { WATCHED } from '../../runtime/event/watched-kinds.ts';

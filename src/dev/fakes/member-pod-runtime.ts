@@ -4,7 +4,7 @@
  */
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { agentContainerOf } from '../../api/find-agent-container.ts';
-import { LABEL, nodesServiceName, podHost } from '../../api/names.ts';
+import { LABEL, nodesServiceName, podHost } from '../../api/object-names-labels-and-ports.ts';
 import type { SimulatedAgentManager } from './agent/index.ts';
 import {
   type JsonObject,

@@ -2,7 +2,12 @@
  * Simulates MySQL clients that connect through a Mysql's Services, and the doorbell pod that holds their
  * connections while a sleeping Mysql wakes, as src/doorbell does.
  */
-import { awakeServiceName, LABEL, type MysqlRef, primaryServiceName } from '../../api/names.ts';
+import {
+  awakeServiceName,
+  LABEL,
+  type MysqlRef,
+  primaryServiceName,
+} from '../../api/object-names-labels-and-ports.ts';
 import type { DoorbellStatus } from '../../api/sleep-state-annotation.ts';
 import {
   type Api,

@@ -7,7 +7,14 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import { currentReadyCondition, type MysqlDatabase } from '../../api/database.ts';
-import { API_VERSION, DATABASE_KIND, KIND, type MysqlRef, poolerName, secretName } from '../../api/names.ts';
+import {
+  API_VERSION,
+  DATABASE_KIND,
+  KIND,
+  type MysqlRef,
+  poolerName,
+  secretName,
+} from '../../api/object-names-labels-and-ports.ts';
 import { SECRET_KEY, valueIn } from '../../api/secret-keys-and-values.ts';
 import { startArchiverServer } from '../../backup/archiver/start-server.ts';
 import { startReconciler } from '../../controller/reconciler.ts';

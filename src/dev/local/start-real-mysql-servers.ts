@@ -1,7 +1,12 @@
 /** Runs real MySQL servers for `npm start`, and forwards local ports to their Services. */
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { type MysqlRef, poolerName, primaryServiceName, readServiceName } from '../../api/names.ts';
+import {
+  type MysqlRef,
+  poolerName,
+  primaryServiceName,
+  readServiceName,
+} from '../../api/object-names-labels-and-ports.ts';
 import type { ArchiverPorts as ArchivePorts } from '../../backup/archiver/run.ts';
 import { memberBinlogReader } from '../../backup/archiver/start-server.ts';
 import type { PoolerPasswords, TestPoolerLogin } from '../../controller/features/pooler/observe.ts';

@@ -4,7 +4,7 @@
  */
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import type { MysqlRef } from '../../api/names.ts';
+import type { MysqlRef } from '../../api/object-names-labels-and-ports.ts';
 import type { EmbeddedCluster } from '../fakes/embedded-cluster.ts';
 import { LOOPBACK_HOST } from '../fakes/processes/index.ts';
 import type { Servers } from './start-real-mysql-servers.ts';

@@ -7,15 +7,15 @@ import type { Grant, WantedUser, WantedUsers } from '../members-interface.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 import { jsonIn } from '../sql/queryable.ts';
 import { quoteText } from '../sql/quote.ts';
-import { readCrossDatabaseReferences } from './cross-database-references.ts';
+import { readCrossDatabaseReferences } from './definer-cross-database-references.ts';
+import { type Grantee, setConnectionLimit, setGrants, unionOfGrants } from './grants.ts';
+import { setPassword } from './set-password.ts';
 import {
   describeObjects,
   objectsAtRiskFromGrantChange,
   REDEFINE_ADVICE,
   type StoredObjects,
-} from './definers.ts';
-import { type Grantee, setConnectionLimit, setGrants, unionOfGrants } from './grants.ts';
-import { setPassword } from './set-password.ts';
+} from './stored-objects-and-definers.ts';
 
 /** Tries a login, and returns true if the server accepts the password. */
 export type PasswordCheck = (user: string, password: string) => Promise<boolean>;

@@ -19,10 +19,10 @@ import {
   RETRY_ADVICE,
 } from './apply-user-account.ts';
 import { alterIfDifferent, charsetClausesOf, createIfMissing, DatabaseLocked } from './database-ddl.ts';
-import { DatabaseDrops } from './database-drops.ts';
-import { definedBy, readStoredObjects } from './definers.ts';
+import { DatabaseDrops } from './drop-ensure-absent-databases.ts';
 import { schemaPattern } from './grants.ts';
-import { guardOfTenants, type TenantNameGuard } from './tenant-name-guard.ts';
+import { guardOfTenants, type TenantNameGuard } from './prevent-takeover-of-tenant-names.ts';
+import { definedBy, readStoredObjects } from './stored-objects-and-definers.ts';
 
 /**
  * The maximum number of bytes that the server may send to a session that sets up users. It is high because

@@ -3,7 +3,7 @@
  * it changes nothing, and logins queue behind it. So the catalogue is read first, which takes no such lock.
  */
 import { holderIn } from '../activity/describe-lock-holders.ts';
-import { readLongHeldLocks } from '../locks/long-held.ts';
+import { readLongHeldLocks } from '../locks/find-locks-blocking-account-changes.ts';
 import type { WantedDatabase } from '../members-interface.ts';
 import { isLockTimeout } from '../sql/classify-errors.ts';
 import { LOCK_TIMEOUT_SECONDS } from '../sql/lock-timeouts.ts';

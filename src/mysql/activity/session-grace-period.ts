@@ -6,7 +6,7 @@
  * and the successor has applied them, and writers queue behind SET GLOBAL read_only. So the operator waits
  * before it starts the change, while other clients can still work.
  */
-import type { Activity } from './describe-session-activity.ts';
+import type { Activity } from './describe-work-delaying-switchover.ts';
 
 /** The default of spec.transactionGracePeriodSeconds. */
 export const DEFAULT_GRACE_PERIOD_SECONDS = 30;

@@ -5,8 +5,8 @@
  */
 
 import { describeHolder, LONG_HELD_SECONDS } from '../activity/describe-lock-holders.ts';
+import { readLongHeldLocks } from '../locks/find-locks-blocking-account-changes.ts';
 import { lockWithDeadline } from '../locks/lock-tables-with-deadline.ts';
-import { readLongHeldLocks } from '../locks/long-held.ts';
 import { listTables, quoteTable, type SchemaFilter, type TableName } from '../sql/catalog.ts';
 import { serverError } from '../sql/classify-errors.ts';
 import { lockTimeoutFor } from '../sql/lock-timeouts.ts';

@@ -10,7 +10,7 @@ import { pipeline } from 'node:stream';
 import { describe, test } from 'node:test';
 import { CERTIFICATES } from '../../../test/support/pair.ts';
 import { SCRIPTED_UUID, scriptedServer } from '../../../test/support/scripted-server.ts';
-import { adminPortOf } from '../../api/names.ts';
+import { adminPortOf } from '../../api/object-names-labels-and-ports.ts';
 import { freePorts } from '../../dev/fakes/processes/index.ts';
 import type { Access, Member } from '../members-interface.ts';
 import { MysqlMembers } from './members-client.ts';

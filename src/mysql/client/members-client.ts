@@ -1,7 +1,7 @@
 /** Implements the `Members` interface for real MySQL servers, over short-lived TLS connections. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { adminPortOf, GROUP_PORT_57, SQL_PORT } from '../../api/names.ts';
+import { adminPortOf, GROUP_PORT_57, SQL_PORT } from '../../api/object-names-labels-and-ports.ts';
 import { Permanent, Retryable } from '../../errors.ts';
 import { withTimeout } from '../../util/with-timeout.ts';
 import { ACCOUNTS_REPLY_LIMIT_BYTES, setUsers } from '../accounts/apply-users-and-databases.ts';
@@ -11,7 +11,7 @@ import {
   killBlockersDuring,
   killOverdueBlockers,
   type ServerSessions,
-} from '../activity/end-overdue-sessions.ts';
+} from '../activity/kill-overdue-switchover-blockers.ts';
 import { hasPreemptiveGc, setPreemptiveGc } from '../group/certification-gc.ts';
 import { cloneThreshold, lastClone } from '../group/clone-status-and-threshold.ts';
 import { type CommunicationStack, currentStack, newestStack } from '../group/communication-stack.ts';
@@ -27,7 +27,7 @@ import {
 } from '../group/replicate-on-admin-port.ts';
 import { isStandalone, startStandalone, stopStandalone } from '../group/standalone.ts';
 import { JOIN_OR_LEAVE, START, STOP } from '../group/start-stop-sql.ts';
-import { readLongHeldLocks } from '../locks/long-held.ts';
+import { readLongHeldLocks } from '../locks/find-locks-blocking-account-changes.ts';
 import type {
   Access,
   BootstrapOptions,
@@ -47,7 +47,7 @@ import { grantProbeIfProven } from '../pooler/grant-execute-on-probe.ts';
 import { setUpPooler } from '../pooler/install-procedures-and-account.ts';
 import { withPrimaryDetails } from '../report/pooler-setup-and-missing-databases.ts';
 import { compactGtids, isStarting, ownState, readReport } from '../report/read-report.ts';
-import { reserveDigestRows } from '../report/reserve-statement-digests.ts';
+import { reserveDigestRows } from '../report/reserve-sql-log-bin-digests.ts';
 import { OWN_LOG_OFF, readEvidence } from '../report/unlogged-writes.ts';
 import { killMatchingSessions } from '../sessions/kill.ts';
 import { readSwitchoverBlockers, serverSessions } from '../sessions/switchover-blockers.ts';
@@ -58,8 +58,8 @@ import { lockTimeoutFor } from '../sql/lock-timeouts.ts';
 import { type MemberSession, withMemberSession } from '../sql/member-session.ts';
 import { quoteText } from '../sql/quote.ts';
 import { Session } from '../sql/session.ts';
-import { agentReachesPeer } from './admin-port-probe.ts';
 import { loadAwareTimeout, MAX_TIMEOUT_FACTOR } from './load-aware-timeout.ts';
+import { agentReachesPeer } from './probe-peer-through-agent.ts';
 
 export interface MysqlMembersOptions {
   /** Returns a member's SQL port. Tests with several servers on one host give each its own. */

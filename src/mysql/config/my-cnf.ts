@@ -42,8 +42,8 @@ const NEEDED_FOR_REPLAY: readonly string[] = [
 export const SPEC_HEADING = '# spec.config';
 
 /**
- * Returns the shared part of my.cnf. `config` must have passed `configValidationErrors`. The agents apply the file to
- * running members when `stamp` changes (src/agent/tasks/config).
+ * Returns the shared part of my.cnf. `config` must have passed `configValidationErrors`. The agents apply the
+ * file to running members when `stamp` changes (src/agent/tasks/config).
  */
 export function myCnf(groupName: string, config: Config, stamp = ''): string {
   return [

@@ -1,6 +1,6 @@
 /** Defines the SQL dialect of MySQL 5.7. */
 
-import { GROUP_PORT_57 } from '../../api/names.ts';
+import { GROUP_PORT_57 } from '../../api/object-names-labels-and-ports.ts';
 import type { Dialect } from './dialect.ts';
 
 /**

@@ -1,6 +1,6 @@
 /** Defines the SQL dialects of the MySQL 8.0 patch releases. */
 
-import { GROUP_PORT_57 } from '../../api/names.ts';
+import { GROUP_PORT_57 } from '../../api/object-names-labels-and-ports.ts';
 import type { Dialect } from './dialect.ts';
 import { v57 } from './v57.ts';
 import { v84 } from './v84.ts';

@@ -1,5 +1,5 @@
 /** Determines a member's `group_replication_communication_stack`. Before 8.0.27 there is only XCom. */
-import { SQL_PORT } from '../../api/names.ts';
+import { SQL_PORT } from '../../api/object-names-labels-and-ports.ts';
 import type { Dialect } from '../dialects/dialect.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 

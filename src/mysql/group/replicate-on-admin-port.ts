@@ -3,7 +3,7 @@
  * clients have used up max_connections (docs/adr/0043).
  */
 import { isIPv6 } from 'node:net';
-import { adminPortOf } from '../../api/names.ts';
+import { adminPortOf } from '../../api/object-names-labels-and-ports.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 import { quoteText } from '../sql/quote.ts';
 import type { HostAndPort } from './admin-port-probe-sql.ts';

@@ -3,7 +3,7 @@
  * failed start.
  */
 
-import { ADMIN_PORT, SQL_PORT } from '../../api/names.ts';
+import { ADMIN_PORT, SQL_PORT } from '../../api/object-names-labels-and-ports.ts';
 import type { StartFailures, SuccessfulReport } from '../members-interface.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 import { redactedEntry } from '../sql/redact.ts';

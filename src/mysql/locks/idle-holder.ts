@@ -3,7 +3,7 @@ import { OPERATOR_USER } from '../../api/operator-account-names.ts';
 import type { IdleHolder } from '../activity/describe-lock-holders.ts';
 import { IS_CONFLICTING, LOCKED_OBJECT, WANTED_AND_HELD } from '../sessions/lock-waits.ts';
 import type { Sql } from '../sql/queryable.ts';
-import { IS_XA_LOCK } from './long-held.ts';
+import { IS_XA_LOCK } from './find-locks-blocking-account-changes.ts';
 
 /** Statements count as queued, and a holder as idle, after this many seconds. */
 const MIN_WAIT_SECONDS = 5;

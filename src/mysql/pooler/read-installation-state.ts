@@ -4,7 +4,7 @@
  */
 import { OPERATOR_USER, POOLER_USER } from '../../api/operator-account-names.ts';
 import type { AccountName, PoolerSetup } from '../members-interface.ts';
-import { USER_ACCOUNTS } from '../source/cloud-providers.ts';
+import { USER_ACCOUNTS } from '../source/cloud-provider-accounts-and-schemas.ts';
 import { jsonIn, type Sql } from '../sql/queryable.ts';
 import { GATE, PROBE } from './procedure-names.ts';
 

@@ -3,8 +3,8 @@
  * default setup of performance_schema in MySQL 8.0 and later.
  */
 
-import type { Activity } from '../activity/describe-session-activity.ts';
-import type { ServerSessions } from '../activity/end-overdue-sessions.ts';
+import type { Activity } from '../activity/describe-work-delaying-switchover.ts';
+import type { ServerSessions } from '../activity/kill-overdue-switchover-blockers.ts';
 import { SHORT_WORK_SECONDS } from '../activity/session-grace-period.ts';
 import { IS_PRIMARY } from '../group/keep-primary-read-only.ts';
 import { noRowsOnServerError } from '../sql/classify-errors.ts';

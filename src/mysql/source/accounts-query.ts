@@ -3,7 +3,7 @@
  * each account, however many grants it has, and no password hash.
  */
 import { fromHex } from '../agent-protocol/hex.ts';
-import { PASSWORD_PLUGINS, USER_ACCOUNTS, USER_ROUTINES } from './cloud-providers.ts';
+import { PASSWORD_PLUGINS, USER_ACCOUNTS, USER_ROUTINES } from './cloud-provider-accounts-and-schemas.ts';
 
 const SCHEMA_PRIVILEGES =
   'Select Insert Update Delete Create Drop Grant References Index Alter Create_tmp_table Lock_tables Create_view Show_view Create_routine Alter_routine Execute Event Trigger';

@@ -1,6 +1,6 @@
 /** Opens TLS sessions to members and poolers, with pinned certificates and a limit on the size of replies. */
 
-import { adminPortOf } from '../../api/names.ts';
+import { adminPortOf } from '../../api/object-names-labels-and-ports.ts';
 import { OPERATOR_USER, REPLICATION_USER } from '../../api/operator-account-names.ts';
 import type { Access, Member } from '../members-interface.ts';
 import { NO_TIMEOUT, Session, type SessionOptions } from './session.ts';

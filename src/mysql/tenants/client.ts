@@ -1,6 +1,6 @@
 /** Implements the `Tenants` interface for real MySQL servers. */
 
-import { SQL_PORT } from '../../api/names.ts';
+import { SQL_PORT } from '../../api/object-names-labels-and-ports.ts';
 import { ACCOUNTS_REPLY_LIMIT_BYTES } from '../accounts/apply-users-and-databases.ts';
 import type { Access, Member } from '../members-interface.ts';
 import { toFailure } from '../sql/classify-errors.ts';

@@ -6,7 +6,7 @@
 import { DatabaseLocked, dropDatabase } from '../accounts/database-ddl.ts';
 import { OWNERS } from '../accounts/tenant-owners-table.ts';
 import { describeHolder, holderIn } from '../activity/describe-lock-holders.ts';
-import { readLongHeldLocks } from '../locks/long-held.ts';
+import { readLongHeldLocks } from '../locks/find-locks-blocking-account-changes.ts';
 import { countCommittingSql } from '../report/find-write-blocker.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 

@@ -10,10 +10,9 @@ import {
   objectsAtRiskFromGrantChange,
   REDEFINE_ADVICE,
   type StoredObjects,
-} from '../accounts/definers.ts';
+} from '../accounts/stored-objects-and-definers.ts';
 import { FORMER_OWNER, type Owner, ownerKey } from '../accounts/tenant-owners-table.ts';
 import type { Grant, WantedUser } from '../members-interface.ts';
-import { ConnectionQuota } from './apply-connection-quota.ts';
 import { type NameOwnership, nameTaken, SYSTEM_NAMES } from './name-ownership.ts';
 import {
   type PlannedAccount,
@@ -22,6 +21,7 @@ import {
   stepsFor,
   type TenantStep,
 } from './plan-types.ts';
+import { ConnectionQuota } from './plan-user-connection-limits.ts';
 import type { TenantProblem, TenantRequest } from './tenants-interface.ts';
 
 type Part = Partial<RequestPlan>;

@@ -1,5 +1,5 @@
 /** The input and output types of the tenant planner: the server's state, and the steps of a plan. */
-import type { StoredObjects } from '../accounts/definers.ts';
+import type { StoredObjects } from '../accounts/stored-objects-and-definers.ts';
 import type { Owner, ServerAccount } from '../accounts/tenant-owners-table.ts';
 import type { WantedUser } from '../members-interface.ts';
 import type { TenantOutcome } from './tenants-interface.ts';

@@ -1,8 +1,11 @@
 /** Reads the server state that the tenant planner needs: owners, accounts, databases and stored objects. */
 
-import { type GrantChange, readCrossDatabaseReferences } from '../accounts/cross-database-references.ts';
 import { readIncarnations } from '../accounts/database-incarnations.ts';
-import { readStoredObjects, type StoredObjects } from '../accounts/definers.ts';
+import {
+  type GrantChange,
+  readCrossDatabaseReferences,
+} from '../accounts/definer-cross-database-references.ts';
+import { readStoredObjects, type StoredObjects } from '../accounts/stored-objects-and-definers.ts';
 import { readAccounts, readOwners } from '../accounts/tenant-owners-table.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 import { countSessions } from './count-and-kill-sessions.ts';

@@ -1,8 +1,8 @@
 /** Posts a CloudEvent about one Mysql to the reconciler or the archiver, and retries transient failures. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { type MysqlRef, refKey } from '../../api/names.ts';
+import { type MysqlRef, refKey } from '../../api/object-names-labels-and-ports.ts';
 import { messageOf } from '../../util/error-message.ts';
-import { connectionPool, type HttpRequest, send } from '../http/send.ts';
+import { connectionPool, type HttpRequest, send } from '../http/send-internal-request.ts';
 import { eventHeaders } from './headers.ts';
 import type { NOTIFICATION, RESYNC } from './route-to-mysql.ts';
 

@@ -1,5 +1,5 @@
 /** Defines the kinds of work that an event can put into the queue. */
-import { DATABASE_PLURAL, GROUP, type MysqlRef, refKey } from '../../api/names.ts';
+import { DATABASE_PLURAL, GROUP, type MysqlRef, refKey } from '../../api/object-names-labels-and-ports.ts';
 
 /**
  * A job that searches all Mysqls for those that need a reconcile.

@@ -15,7 +15,7 @@ import {
   type MysqlRef,
   parsePodName,
   refKey,
-} from '../../api/names.ts';
+} from '../../api/object-names-labels-and-ports.ts';
 import { type QueueJob, reconcileJob, TENANT_SCAN_SUBJECT } from './queue-job-types.ts';
 import { WATCHED } from './watched-kinds.ts';
 

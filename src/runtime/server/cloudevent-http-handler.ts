@@ -4,7 +4,7 @@
  */
 import express, { type ErrorRequestHandler, type Express, type Request, type Response } from 'express';
 import type { Logger } from 'pino';
-import type { MysqlRef } from '../../api/names.ts';
+import type { MysqlRef } from '../../api/object-names-labels-and-ports.ts';
 import { messageOf } from '../../util/error-message.ts';
 import { Malformed, parseEvent } from '../event/parse.ts';
 import {

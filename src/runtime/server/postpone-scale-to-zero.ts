@@ -3,7 +3,7 @@
  * without a request, which would lose the scheduled requeues. A failed request only causes a delay, because
  * the resync picks the work up.
  */
-import { send } from '../http/send.ts';
+import { send } from '../http/send-internal-request.ts';
 
 const EVERY_MS = 5_000;
 

@@ -5,7 +5,7 @@
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Logger } from 'pino';
-import type { MysqlRef } from '../../api/names.ts';
+import type { MysqlRef } from '../../api/object-names-labels-and-ports.ts';
 import { Permanent } from '../../errors.ts';
 import { withTimeout } from '../../util/with-timeout.ts';
 import { type QueueJob, reconcileJob, type ScanJob } from '../event/queue-job-types.ts';

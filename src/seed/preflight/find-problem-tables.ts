@@ -3,7 +3,7 @@
 import { quoteTable, type TableName } from '../../mysql/sql/catalog.ts';
 import type { Queryable } from '../../mysql/sql/queryable.ts';
 import { quoteText } from '../../mysql/sql/quote.ts';
-import { textRows } from './read-server-settings.ts';
+import { textRows } from './read-source-and-target-settings.ts';
 
 const IS_TABLE = "TABLE_TYPE = 'BASE TABLE'";
 const ER_VIEW_INVALID = '1356';

@@ -9,7 +9,12 @@ import type { GlobalVariables } from '../../mysql/source/compare-settings.ts';
 import { releaseOf } from '../../mysql/source/version-compatibility.ts';
 import type { Queryable } from '../../mysql/sql/queryable.ts';
 import type { OwnServer } from './checks/input-types.ts';
-import { hasPlugin, readSettings, readTimeZoneSamples, readVariables } from './read-server-settings.ts';
+import {
+  hasPlugin,
+  readSettings,
+  readTimeZoneSamples,
+  readVariables,
+} from './read-source-and-target-settings.ts';
 
 /** Maps a variable to the differently named my.cnf option that also sets it. */
 const SET_BY: Readonly<Record<string, string>> = {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { providerOf } from '../../mysql/source/cloud-providers.ts';
+import { providerOf } from '../../mysql/source/cloud-provider-accounts-and-schemas.ts';
 import type { OwnServer, PreflightFacts, SourceFacts } from './checks/input-types.ts';
 import { parseGrants } from './checks/parse-show-grants.ts';
 import { preflightOf } from './preflight.ts';

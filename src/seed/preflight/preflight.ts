@@ -4,7 +4,7 @@
  */
 
 import { prepareSession } from '../../mysql/checksum/prepare-session.ts';
-import { excludedSchemasOf } from '../../mysql/source/cloud-providers.ts';
+import { excludedSchemasOf } from '../../mysql/source/cloud-provider-accounts-and-schemas.ts';
 import { canBeSource } from '../../mysql/source/version-compatibility.ts';
 import type { Queryable } from '../../mysql/sql/queryable.ts';
 import { truncateText } from '../../util/truncate-text.ts';
@@ -14,8 +14,8 @@ import { type OwnServer, type PreflightFacts, type Variables, valueIn } from './
 import { canClone } from './checks/version.ts';
 import { connectionFailedMessage, type SourceLogin, unsupportedServerMessage } from './connection-errors.ts';
 import { readGreeting } from './read-handshake-version.ts';
-import { readVariables } from './read-server-settings.ts';
 import { describeError, readSource } from './read-source.ts';
+import { readVariables } from './read-source-and-target-settings.ts';
 import { refusalOf } from './refusal-message.ts';
 
 export interface PreflightOptions {

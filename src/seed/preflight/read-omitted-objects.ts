@@ -1,8 +1,8 @@
 /** Finds the accounts and objects that a user has created on the source and that a copy by SQL omits. */
 
-import type { Provider } from '../../mysql/source/cloud-providers.ts';
+import type { Provider } from '../../mysql/source/cloud-provider-accounts-and-schemas.ts';
 import type { Queryable } from '../../mysql/sql/queryable.ts';
-import { textRows } from './read-server-settings.ts';
+import { textRows } from './read-source-and-target-settings.ts';
 
 /**
  * A query for the omitted accounts: anonymous ones, and those named `root` or `mysql`. It skips the root and

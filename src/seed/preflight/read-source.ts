@@ -11,7 +11,7 @@ import {
   PROVIDER_ID,
   providerOf,
   USER_ACCOUNTS,
-} from '../../mysql/source/cloud-providers.ts';
+} from '../../mysql/source/cloud-provider-accounts-and-schemas.ts';
 import { differingAccounts } from '../../mysql/source/compare-accounts.ts';
 import { logStatusOf, releaseOf } from '../../mysql/source/version-compatibility.ts';
 import { serverError } from '../../mysql/sql/classify-errors.ts';
@@ -29,7 +29,13 @@ import {
   readTablesIn,
 } from './find-problem-tables.ts';
 import { readOmittedObjects } from './read-omitted-objects.ts';
-import { hasPlugin, hasRows, readSettings, readTimeZoneSamples, textRows } from './read-server-settings.ts';
+import {
+  hasPlugin,
+  hasRows,
+  readSettings,
+  readTimeZoneSamples,
+  textRows,
+} from './read-source-and-target-settings.ts';
 
 export function describeError(error: unknown): string {
   const code = serverError(error);

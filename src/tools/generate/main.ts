@@ -10,7 +10,7 @@ import { runScriptCli } from '../script-cli-runner.ts';
 import { crdReferencePage, type SchemaNode } from './crd-reference-page.ts';
 import { dashboard } from './dashboard.ts';
 import { environmentVariablesPage } from './environment-variables-page.ts';
-import { legacyTable } from './legacy-code-page.ts';
+import { legacyTable } from './legacy-markers-page.ts';
 import { metricsReferencePage } from './metrics-page.ts';
 import { statesAndConditionsPage } from './states-and-conditions-page.ts';
 

@@ -1,6 +1,6 @@
 /** Causes each kind of fault, and says when it has ended: from then on, only the operator and its members keep a client waiting. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { backupName, claimName, parsePodName } from '../../../src/api/names.ts';
+import { backupName, claimName, parsePodName } from '../../../src/api/object-names-labels-and-ports.ts';
 import type { E2eTest } from '../../e2e/support/e2e.ts';
 import { kubectl, pollCluster } from '../../e2e/support/kubectl.ts';
 import { signal, switchTo } from '../../e2e/support/members.ts';

@@ -1,6 +1,6 @@
 /** The Mysql `m` of all rounds, and how it gets back to three members on a node each. */
 import { conditionOf, type Mysql } from '../../../src/api/mysql.ts';
-import { claimName, LABEL } from '../../../src/api/names.ts';
+import { claimName, LABEL } from '../../../src/api/object-names-labels-and-ports.ts';
 import { memberAntiAffinity } from '../../../src/controller/desired/pod-template.ts';
 import { APP } from '../../e2e/faults/clients.ts';
 import type { E2eTest } from '../../e2e/support/e2e.ts';

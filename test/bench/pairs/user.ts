@@ -1,6 +1,6 @@
 /** A user who follows the advice of the status where it is right, and notes where it is not. */
 import type { Mysql } from '../../../src/api/mysql.ts';
-import { ANNOTATION } from '../../../src/api/names.ts';
+import { ANNOTATION } from '../../../src/api/object-names-labels-and-ports.ts';
 import { signal } from '../../e2e/support/members.ts';
 import { offeredIn } from '../../support/offers.ts';
 import type { Scene } from './faults.ts';

@@ -1,6 +1,6 @@
 /** sysbench's oltp_read_write with TLS, through the pooler and directly. It runs on the first node. */
 import { join } from 'node:path';
-import { certificateName } from '../../../src/api/names.ts';
+import { certificateName } from '../../../src/api/object-names-labels-and-ports.ts';
 import { serverConnectionsOfPod } from '../../../src/api/pooler-sizing.ts';
 import { textIn } from '../../../src/api/secret-keys-and-values.ts';
 import type { E2eTest } from '../../e2e/support/e2e.ts';

@@ -1,6 +1,6 @@
 /** The node of two members loses its network. They keep their group, their loss is accepted, and then they are back. Needs a second node. */
 import assert from 'node:assert/strict';
-import { ANNOTATION, agentName, LABEL } from '../../../src/api/names.ts';
+import { ANNOTATION, agentName, LABEL } from '../../../src/api/object-names-labels-and-ports.ts';
 import { type E2eTest, e2eTest } from '../support/e2e.ts';
 import { kubectl, kubectlLines, pollCluster } from '../support/kubectl.ts';
 import { assertSameRows, inMember, local, podsOf, routesItself, writable } from '../support/members.ts';

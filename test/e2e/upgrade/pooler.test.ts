@@ -1,6 +1,6 @@
 /** A pooler of MySQL Router with clients, across the upgrade that replaces it. */
 import assert from 'node:assert/strict';
-import { POOLER_CONTAINER } from '../../../src/api/names.ts';
+import { POOLER_CONTAINER } from '../../../src/api/object-names-labels-and-ports.ts';
 import { FIRST_RELEASE_OF } from '../../support/release.ts';
 import { loadsOn, pooledMysql, untilPooled } from '../faults/pooler/burst.ts';
 import { startWriters, writesGoOn } from '../faults/pooler/writers.ts';

@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import { describe, test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
-import { refKey } from '../../../src/api/names.ts';
+import { refKey } from '../../../src/api/object-names-labels-and-ports.ts';
 import { Permanent, Retryable } from '../../../src/errors.ts';
 import { type Answer, aServer, converged, notify } from './server.ts';
 

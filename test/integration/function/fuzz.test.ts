@@ -6,7 +6,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
-import type { MysqlRef } from '../../../src/api/names.ts';
+import type { MysqlRef } from '../../../src/api/object-names-labels-and-ports.ts';
 import { aServer, converged, notify } from './server.ts';
 
 const REQUESTS = 2_500;

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
-import { refKey } from '../../../src/api/names.ts';
+import { refKey } from '../../../src/api/object-names-labels-and-ports.ts';
 import { isHourlyReconcileSlot } from '../../../src/controller/resync/hourly-reconcile-slots.ts';
 import { type ResyncOptions, resync } from '../../../src/controller/resync/resync.ts';
 import { clientOf } from '../../../src/dev/fakes/client.ts';

@@ -1,6 +1,6 @@
 /** The function as in production, on an embedded cluster in real time. Its reconciles and its requests to the API server are recorded. */
 
-import { refKey } from '../../../src/api/names.ts';
+import { refKey } from '../../../src/api/object-names-labels-and-ports.ts';
 import { startReconciler } from '../../../src/controller/reconciler.ts';
 import type { ReconcileResult } from '../../../src/controller/result.ts';
 import type { ServerOptions } from '../../../src/dev/fakes/kubernetes/index.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { keyedDigest } from '../../../src/controller/desired/detect-object-drift.ts';
-import { readStoredObjects } from '../../../src/mysql/accounts/definers.ts';
+import { readStoredObjects } from '../../../src/mysql/accounts/stored-objects-and-definers.ts';
 import { matchesHash } from '../../../src/mysql/accounts/verify-password-hash.ts';
 import { eventuallyPasses } from '../../support/eventually.ts';
 import { type Pod, sqlAs } from '../support/pod.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
-import { AGENT_CONTAINER } from '../../../src/api/names.ts';
+import { AGENT_CONTAINER } from '../../../src/api/object-names-labels-and-ports.ts';
 import { eventually } from '../../support/eventually.ts';
 import { noSite, Site } from '../support/site.ts';
 

@@ -1,7 +1,7 @@
 /** The comparison of tables under DDL, with a member that has left, and across versions. Each test goes on from the one before it. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { ANNOTATION } from '../../../src/api/names.ts';
+import { ANNOTATION } from '../../../src/api/object-names-labels-and-ports.ts';
 import { eventually } from '../../support/eventually.ts';
 import { answers, Machine, stateOf } from '../support/group.ts';
 import { BEFORE, INSTALLED, noMysqld, without } from '../support/installation.ts';

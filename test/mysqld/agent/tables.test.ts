@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { conditionOf } from '../../../src/api/mysql.ts';
-import { ANNOTATION } from '../../../src/api/names.ts';
+import { ANNOTATION } from '../../../src/api/object-names-labels-and-ports.ts';
 import { incompatibleTables } from '../../../src/mysql/report/incompatible-tables.ts';
 import { eventuallyPasses } from '../../support/eventually.ts';
 import { Machine } from '../support/group.ts';

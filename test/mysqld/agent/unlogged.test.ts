@@ -1,7 +1,7 @@
 /** Writes that bypass the binary log, from the server to the status. Each test goes on from the one before it. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { ANNOTATION } from '../../../src/api/names.ts';
+import { ANNOTATION } from '../../../src/api/object-names-labels-and-ports.ts';
 import { OPERATOR_USER } from '../../../src/api/operator-account-names.ts';
 import { readValue } from '../../../src/mysql/agent-protocol/agent-published-values.ts';
 import { eventually, eventuallyPasses } from '../../support/eventually.ts';

@@ -10,10 +10,10 @@ import { pipeline } from 'node:stream/promises';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
 import { Retryable } from '../../../src/errors.ts';
-import { BinlogDump, type DumpResult, Purged } from '../../../src/mysql/binlog/dump.ts';
 import { hasViewChange } from '../../../src/mysql/binlog/event-format.ts';
 import { filterTransactions } from '../../../src/mysql/binlog/filter-transactions.ts';
 import type { Transaction } from '../../../src/mysql/binlog/gtid-event.ts';
+import { BinlogDump, type DumpResult, Purged } from '../../../src/mysql/binlog/stream-from-member.ts';
 import {
   contains,
   EMPTY,

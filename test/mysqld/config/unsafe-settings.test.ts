@@ -1,7 +1,7 @@
 /** A filter of the binary log under the whole operator. The second test goes on from the first. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { ANNOTATION } from '../../../src/api/names.ts';
+import { ANNOTATION } from '../../../src/api/object-names-labels-and-ports.ts';
 import { eventually } from '../../support/eventually.ts';
 import { noSite, Site } from '../support/site.ts';
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { memberPort } from '../../../src/agent/adapters/follow/fence-and-promote.ts';
+import { memberPort } from '../../../src/agent/adapters/follow/fence-and-promote-own-server.ts';
 import { sourcePort } from '../../../src/agent/adapters/follow/query-source.ts';
 import { sourceLogin } from '../../../src/agent/adapters/follow/source-login.ts';
 import type { PodContext } from '../../../src/agent/adapters/shared-dependencies.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { after, before, describe, test } from 'node:test';
-import { AGENT_CONTAINER } from '../../../src/api/names.ts';
+import { AGENT_CONTAINER } from '../../../src/api/object-names-labels-and-ports.ts';
 import { promotionGtidUuid } from '../../../src/mysql/group/follower-group-uuids.ts';
 import { CHANNEL_LOCK } from '../../../src/mysql/group/pause-follower-channel.ts';
 import { eventually } from '../../support/eventually.ts';

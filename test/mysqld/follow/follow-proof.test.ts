@@ -1,7 +1,7 @@
 /** A promotion of a follower whose source was changed outside the binary log. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ANNOTATION } from '../../../src/api/names.ts';
+import { ANNOTATION } from '../../../src/api/object-names-labels-and-ports.ts';
 import { eventually } from '../../support/eventually.ts';
 import { exits } from '../../support/plugin.ts';
 import { aFollower, noFollower } from '../support/follower.ts';

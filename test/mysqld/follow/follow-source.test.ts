@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { conditionOf } from '../../../src/api/mysql.ts';
-import { AGENT_CONTAINER, ANNOTATION, NOT_COMPARED } from '../../../src/api/names.ts';
+import { AGENT_CONTAINER, ANNOTATION, NOT_COMPARED } from '../../../src/api/object-names-labels-and-ports.ts';
 import { eventually } from '../../support/eventually.ts';
 import { exits } from '../../support/plugin.ts';
 import { aFollower, type Follower, noFollower } from '../support/follower.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { after, before, describe, test } from 'node:test';
-import { tenantsPort } from '../../../src/agent/adapters/legacy/lock-tenants.ts';
+import { tenantsPort } from '../../../src/agent/adapters/legacy/lock-tenant-accounts-on-follower.ts';
 import { OWN_LOG_OFF } from '../../../src/mysql/report/unlogged-writes.ts';
 import { aDatabase } from '../../support/databases.ts';
 import { eventually, eventuallyPasses } from '../../support/eventually.ts';

@@ -1,7 +1,7 @@
 /** Joins beside a channel with several workers. Each test goes on from the one before it. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { AGENT_CONTAINER } from '../../../src/api/names.ts';
+import { AGENT_CONTAINER } from '../../../src/api/object-names-labels-and-ports.ts';
 import { showsJoinDeadlock } from '../../../src/mysql/dialect-for-version.ts';
 import { CHANNEL_LOCK, FOR_CHANNEL } from '../../../src/mysql/group/pause-follower-channel.ts';
 import { readSwitchoverBlockers } from '../../../src/mysql/sessions/switchover-blockers.ts';

@@ -1,7 +1,7 @@
 /** The preflight of spec.follow against plain servers, some of them set up as a provider's documentation says. No managed service is involved. */
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, test } from 'node:test';
-import { USER_ACCOUNTS } from '../../../src/mysql/source/cloud-providers.ts';
+import { USER_ACCOUNTS } from '../../../src/mysql/source/cloud-provider-accounts-and-schemas.ts';
 import { Session } from '../../../src/mysql/sql/session.ts';
 import type { OwnServer } from '../../../src/seed/preflight/checks/input-types.ts';
 import { predictMemberServer } from '../../../src/seed/preflight/predict-member-settings.ts';

@@ -1,7 +1,7 @@
 /** An accepted loss on real servers: what the survivor keeps, and what happens when the others are back. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ANNOTATION } from '../../../src/api/names.ts';
+import { ANNOTATION } from '../../../src/api/object-names-labels-and-ports.ts';
 import { eventually } from '../../support/eventually.ts';
 import { writable } from '../support/defaults.ts';
 import { ACCESS, answers, Machine, membersOf, stateOf } from '../support/group.ts';

@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
-import { LocalServer } from '../../../src/agent/adapters/local-sessions-and-status.ts';
+import { LocalServer } from '../../../src/agent/adapters/local-server-client.ts';
 import { eventually } from '../../support/eventually.ts';
 import { APP, Crowd } from '../support/crowd.ts';
 import { ACCESS, answers, Machine, membersOf, stateOf } from '../support/group.ts';

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { ANNOTATION } from '../../../src/api/names.ts';
+import { ANNOTATION } from '../../../src/api/object-names-labels-and-ports.ts';
 import type { Config } from '../../../src/mysql/config/validate-and-render-options.ts';
 import { eventually } from '../../support/eventually.ts';
 import { writable } from '../support/defaults.ts';

@@ -5,7 +5,7 @@ import { writeFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { adminPortOf } from '../../../src/api/names.ts';
+import { adminPortOf } from '../../../src/api/object-names-labels-and-ports.ts';
 import { PREEMPTIVE_GC } from '../../../src/mysql/group/certification-gc.ts';
 import { restart, select } from '../support/defaults.ts';
 import { answers, Machine } from '../support/group.ts';

@@ -5,7 +5,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, afterEach, before, describe, test } from 'node:test';
 import type { Connection } from 'mysql2/promise';
-import type { Activity } from '../../../src/mysql/activity/describe-session-activity.ts';
+import type { Activity } from '../../../src/mysql/activity/describe-work-delaying-switchover.ts';
 import { GRACE_PERIOD_KEY, type PlannedChange } from '../../../src/mysql/activity/session-grace-period.ts';
 import type { MysqlMembers } from '../../../src/mysql/client/members-client.ts';
 import { inSession } from '../../../src/mysql/sql/session.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import type { ChecksumResult } from '../../../src/plugin/checksum.ts';
+import type { ChecksumResult } from '../../../src/plugin/compare-member-checksums.ts';
 import { eventually } from '../../support/eventually.ts';
 import { dumpFixture, exits } from '../../support/plugin.ts';
 import { requiresKubectl } from '../../support/requires.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { currentReadyCondition, type MysqlDatabase } from '../../../src/api/database.ts';
 import { conditionOf, type Mysql } from '../../../src/api/mysql.ts';
-import { API_VERSION, DATABASE_KIND, LABEL } from '../../../src/api/names.ts';
+import { API_VERSION, DATABASE_KIND, LABEL } from '../../../src/api/object-names-labels-and-ports.ts';
 import { type JsonObject, nameOf, textAt } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { aDatabase } from '../../support/databases.ts';
 import { eventually, eventuallyPasses } from '../../support/eventually.ts';

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { LABEL } from '../../../src/api/names.ts';
+import { LABEL } from '../../../src/api/object-names-labels-and-ports.ts';
 import { textAt } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { messageOf } from '../../../src/util/error-message.ts';
 import { eventually } from '../../support/eventually.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { createConnection } from 'mysql2/promise';
-import { pollBootstrapUntilWritable } from '../../../src/controller/observe/wait-for-primary.ts';
+import { pollBootstrapUntilWritable } from '../../../src/controller/observe/poll-bootstrap-until-writable.ts';
 import { ACCESS, Machine, membersOf } from '../support/group.ts';
 import { noMysqld } from '../support/installation.ts';
 import { noSite, Site } from '../support/site.ts';

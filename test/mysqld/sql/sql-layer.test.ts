@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { LocalServer } from '../../../src/agent/adapters/local-sessions-and-status.ts';
+import { LocalServer } from '../../../src/agent/adapters/local-server-client.ts';
 import { getLock, RELEASE_LOCKS } from '../../../src/mysql/sql/named-lock.ts';
 import { killsSettled, Session, type SessionOptions } from '../../../src/mysql/sql/session.ts';
 import { eventually } from '../../support/eventually.ts';

@@ -10,7 +10,13 @@ import { mkdir } from 'node:fs/promises';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { backupName, ownedLabels, podName, SQL_PORT, secretName } from '../../../src/api/names.ts';
+import {
+  backupName,
+  ownedLabels,
+  podName,
+  SQL_PORT,
+  secretName,
+} from '../../../src/api/object-names-labels-and-ports.ts';
 import { SECRET_KEY } from '../../../src/api/secret-keys-and-values.ts';
 import { EmbeddedCluster } from '../../../src/dev/fakes/embedded-cluster.ts';
 import type { JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';

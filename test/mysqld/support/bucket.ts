@@ -4,7 +4,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { JobSpec } from 'kubernetes-types/batch/v1.d.ts';
 import type { MysqlSpec } from '../../../src/api/mysql.ts';
-import { refOf } from '../../../src/api/names.ts';
+import { refOf } from '../../../src/api/object-names-labels-and-ports.ts';
 import { sourcesIn } from '../../../src/backup/archiver/choose-source-members.ts';
 import { type Shipment, ship } from '../../../src/backup/archiver/ship-segments.ts';
 import { memberBinlogReader } from '../../../src/backup/archiver/start-server.ts';

@@ -2,7 +2,7 @@
  * Reads the log of a server to its end, in a process of its own, and prints how much memory that took. Its argument is a list in JSON: the Target,
  * and for each dump the GTID set from which on it reads. The first one pays for the code.
  */
-import { BinlogDump } from '../../../src/mysql/binlog/dump.ts';
+import { BinlogDump } from '../../../src/mysql/binlog/stream-from-member.ts';
 import { parseGtidSet } from '../../../src/mysql/gtid.ts';
 
 const [target, ...sets] = JSON.parse(process.argv[2] ?? '');

@@ -1,7 +1,13 @@
 /** Whole reconciles of the function over real servers. The Kubernetes API is the embedded one, and its pods stand for those of this machine. */
 import assert from 'node:assert/strict';
 import type { MysqlSpec, MysqlStatus } from '../../../src/api/mysql.ts';
-import { API_VERSION, configMapName, KIND, LABEL, podName } from '../../../src/api/names.ts';
+import {
+  API_VERSION,
+  configMapName,
+  KIND,
+  LABEL,
+  podName,
+} from '../../../src/api/object-names-labels-and-ports.ts';
 import { reconcile } from '../../../src/controller/reconcile.ts';
 import type { ReconcileDependencies } from '../../../src/controller/reconcile-dependencies.ts';
 import type { ReconcileResult } from '../../../src/controller/result.ts';

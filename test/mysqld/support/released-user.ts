@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import type { MysqlSpec } from '../../../src/api/mysql.ts';
-import { API_VERSION, KIND, secretName } from '../../../src/api/names.ts';
+import { API_VERSION, KIND, secretName } from '../../../src/api/object-names-labels-and-ports.ts';
 import { type JsonObject, nameOf, textAt } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { eventuallyPasses } from '../../support/eventually.ts';
 import { applyMysql, editObject } from '../../support/hands.ts';

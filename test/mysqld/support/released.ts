@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { MysqlRef } from '../../../src/api/names.ts';
+import type { MysqlRef } from '../../../src/api/object-names-labels-and-ports.ts';
 import { startArchiverServer } from '../../../src/backup/archiver/start-server.ts';
 import type { ReconcileResult } from '../../../src/controller/result.ts';
 import { Buckets } from '../../../src/dev/fakes/backup/index.ts';

@@ -5,7 +5,7 @@ import { readFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import { conditionOf, type Mysql, type MysqlSpec } from '../../../src/api/mysql.ts';
-import { API_VERSION, KIND, LABEL } from '../../../src/api/names.ts';
+import { API_VERSION, KIND, LABEL } from '../../../src/api/object-names-labels-and-ports.ts';
 import { KubernetesClient } from '../../../src/kubernetes/client.ts';
 import { kubeconfigCredentials } from '../../../src/kubernetes/credentials.ts';
 import { sender } from '../../../src/kubernetes/request.ts';

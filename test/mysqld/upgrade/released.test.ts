@@ -1,7 +1,7 @@
 /** This build takes over real servers that keep the released build's pods and agent. Each test goes on from the one before it. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { ANNOTATION, NOT_COMPARED } from '../../../src/api/names.ts';
+import { ANNOTATION, NOT_COMPARED } from '../../../src/api/object-names-labels-and-ports.ts';
 import { nameOf, uidOf } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { eventually } from '../../support/eventually.ts';
 import { noMysqld, without } from '../support/installation.ts';

@@ -1,5 +1,5 @@
 /** Backups with and without the archive, and a restore from them. */
-import { claimName } from '../../../src/api/names.ts';
+import { claimName } from '../../../src/api/object-names-labels-and-ports.ts';
 import type { JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { DB } from '../scenarios/workloads.ts';
 import type { Feature, Workload } from './feature.ts';

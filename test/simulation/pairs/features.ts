@@ -1,5 +1,5 @@
 /** The features that are combined in pairs. One more entry in FEATURES combines it with all others. */
-import { podName } from '../../../src/api/names.ts';
+import { podName } from '../../../src/api/object-names-labels-and-ports.ts';
 import { DB } from '../scenarios/workloads.ts';
 import { archive, restore, snapshots } from './backups.ts';
 import type { Feature, Workload } from './feature.ts';

@@ -1,5 +1,5 @@
 /** Members are lost, the user accepts that when the status offers it, and they return. */
-import { ANNOTATION, claimName, podName } from '../../../src/api/names.ts';
+import { ANNOTATION, claimName, podName } from '../../../src/api/object-names-labels-and-ports.ts';
 import { DB } from '../scenarios/workloads.ts';
 import type { Feature, Workload } from './feature.ts';
 import type { Run } from './run.ts';

@@ -1,5 +1,5 @@
 /** The Mysql is created as a follower of a server outside. The client writes to that server too, for as long as it takes writes. */
-import { ANNOTATION, LOST_SOURCE } from '../../../src/api/names.ts';
+import { ANNOTATION, LOST_SOURCE } from '../../../src/api/object-names-labels-and-ports.ts';
 import type { ExternalSource, Server } from '../../../src/dev/fakes/mysql/index.ts';
 import { hasPromotion, isFollowerGroup } from '../../../src/mysql/group/follower-group-uuids.ts';
 import { inWords, type Write } from './client.ts';

@@ -1,5 +1,5 @@
 /** What must hold at every step. The oracles read rows, from the servers and from the bucket, and none of the operator's GTID sets. */
-import { awakeServiceName, primaryServiceName } from '../../../src/api/names.ts';
+import { awakeServiceName, primaryServiceName } from '../../../src/api/object-names-labels-and-ports.ts';
 import { readSettings } from '../../../src/backup/job/settings.ts';
 import { planRestore } from '../../../src/backup/restore/plan.ts';
 import { replay } from '../../../src/dev/fakes/backup/index.ts';

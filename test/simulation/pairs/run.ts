@@ -1,5 +1,5 @@
 /** One scenario under way: the user's manifest, the client, the clock, and the oracles at every step. */
-import { API_VERSION, KIND } from '../../../src/api/names.ts';
+import { API_VERSION, KIND } from '../../../src/api/object-names-labels-and-ports.ts';
 import type { JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { annotateMysql } from '../../support/hands.ts';
 import { DB, KEYS } from '../scenarios/workloads.ts';

@@ -1,6 +1,6 @@
 /** The cluster as a user and the oracles see it: one Mysql, its status and its servers. */
 import { conditionOf, type Mysql } from '../../../src/api/mysql.ts';
-import { API_VERSION, KIND } from '../../../src/api/names.ts';
+import { API_VERSION, KIND } from '../../../src/api/object-names-labels-and-ports.ts';
 import { at } from '../../../src/dev/fakes/kubernetes/index.ts';
 import type { Server } from '../../../src/dev/fakes/mysql/index.ts';
 import { DB } from '../scenarios/workloads.ts';

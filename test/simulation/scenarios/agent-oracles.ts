@@ -1,6 +1,12 @@
 /** What the agents promise, checked from outside: by what happens to pods, servers and binary logs. */
 import type { Mysql } from '../../../src/api/mysql.ts';
-import { ANNOTATION, API_VERSION, KIND, type MysqlRef, refKey } from '../../../src/api/names.ts';
+import {
+  ANNOTATION,
+  API_VERSION,
+  KIND,
+  type MysqlRef,
+  refKey,
+} from '../../../src/api/object-names-labels-and-ports.ts';
 import { idleSettings } from '../../../src/controller/features/sleep/desired-idle-settings.ts';
 import type { Buckets } from '../../../src/dev/fakes/backup/index.ts';
 import type { EmbeddedCluster } from '../../../src/dev/fakes/embedded-cluster.ts';

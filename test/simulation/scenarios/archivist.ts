@@ -1,6 +1,6 @@
 /** One process of the archive function: its real runs, on virtual time. It can be killed at any moment. */
 
-import type { MysqlRef } from '../../../src/api/names.ts';
+import type { MysqlRef } from '../../../src/api/object-names-labels-and-ports.ts';
 import { archive } from '../../../src/backup/archiver/run.ts';
 import type { Store } from '../../../src/backup/store/store.ts';
 import { simulatedArchiverPorts } from '../../../src/dev/fakes/archiver-binlog-source.ts';

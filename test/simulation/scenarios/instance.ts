@@ -1,6 +1,6 @@
 /** One process of the function: the real HTTP app, queue and reconciles, on virtual time. It can be killed at any moment. */
 
-import type { MysqlRef } from '../../../src/api/names.ts';
+import type { MysqlRef } from '../../../src/api/object-names-labels-and-ports.ts';
 import type { DesiredSettings } from '../../../src/controller/desired/operator-settings-types.ts';
 import type { QueryDoorbell } from '../../../src/controller/features/sleep/observe-doorbells.ts';
 import { ObjectCache } from '../../../src/controller/observe/object-cache.ts';

@@ -3,7 +3,7 @@
  * versions, times, passwords, addresses, GTIDs), and which member is the primary, because that is left to chance on purpose.
  */
 
-import { ANNOTATION, LABEL } from '../../../src/api/names.ts';
+import { ANNOTATION, LABEL } from '../../../src/api/object-names-labels-and-ports.ts';
 import {
   at,
   isObject,

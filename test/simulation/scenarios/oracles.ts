@@ -1,6 +1,6 @@
 /** The checks at the end of every scenario: its end state, and all changes until then. */
 
-import { parsePodName } from '../../../src/api/names.ts';
+import { parsePodName } from '../../../src/api/object-names-labels-and-ports.ts';
 import {
   at,
   type Change,

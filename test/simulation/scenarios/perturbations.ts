@@ -1,6 +1,6 @@
 /** The faults, one function for each: at a call, with an event, with a process, with a member. */
 
-import type { MysqlRef } from '../../../src/api/names.ts';
+import type { MysqlRef } from '../../../src/api/object-names-labels-and-ports.ts';
 import { StoreError } from '../../../src/backup/store/store.ts';
 import type { Server } from '../../../src/dev/fakes/mysql/index.ts';
 import { Retryable } from '../../../src/errors.ts';

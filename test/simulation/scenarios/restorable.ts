@@ -1,7 +1,7 @@
 /** Whether a restore would bring back all that the clusters have. What it would take from the bucket is chosen by the real program. */
 
 import { isArchived, type Mysql } from '../../../src/api/mysql.ts';
-import { refKey, refOf } from '../../../src/api/names.ts';
+import { refKey, refOf } from '../../../src/api/object-names-labels-and-ports.ts';
 import { readSettings } from '../../../src/backup/job/settings.ts';
 import { planRestore } from '../../../src/backup/restore/plan.ts';
 import type { Buckets } from '../../../src/dev/fakes/backup/index.ts';

@@ -3,7 +3,7 @@
  * The end must be that of the last spec applied from scratch. Back at the first spec, the end must be that of the first spec alone.
  */
 import fc from 'fast-check';
-import { agentName } from '../../../src/api/names.ts';
+import { agentName } from '../../../src/api/object-names-labels-and-ports.ts';
 import type { JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { differences, type EndState, endState } from './mask.ts';
 import { DB } from './workloads.ts';

@@ -8,7 +8,7 @@ import {
   LABEL,
   type MysqlRef,
   podName,
-} from '../../../src/api/names.ts';
+} from '../../../src/api/object-names-labels-and-ports.ts';
 import { groupName } from '../../../src/controller/desired/credentials-secret.ts';
 import { at, endpointsOf, type JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';
 import type { World } from './world.ts';

@@ -12,7 +12,7 @@ import {
   parsePodName,
   podName,
   refKey,
-} from '../../../src/api/names.ts';
+} from '../../../src/api/object-names-labels-and-ports.ts';
 import type { DesiredSettings } from '../../../src/controller/desired/operator-settings-types.ts';
 import type { ReconcileResult } from '../../../src/controller/result.ts';
 import { resync } from '../../../src/controller/resync/resync.ts';

@@ -1,6 +1,13 @@
 /** Watches all Mysqls from outside: finds changes that must never happen, and tells whether a Mysql is as its spec says. */
 
-import { API_VERSION, KIND, LABEL, type MysqlRef, podName, refKey } from '../../../src/api/names.ts';
+import {
+  API_VERSION,
+  KIND,
+  LABEL,
+  type MysqlRef,
+  podName,
+  refKey,
+} from '../../../src/api/object-names-labels-and-ports.ts';
 import type { EmbeddedCluster } from '../../../src/dev/fakes/embedded-cluster.ts';
 import { at, type JsonObject, textAt } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { forbidden } from '../scenarios/oracles.ts';

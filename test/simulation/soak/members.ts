@@ -1,7 +1,7 @@
 /** The `Members` port over a pipe: the function in one process calls the modelled servers in another. */
 import type { ChildProcess } from 'node:child_process';
 import { Permanent, Retryable } from '../../../src/errors.ts';
-import type { EndSessionsResult } from '../../../src/mysql/activity/end-overdue-sessions.ts';
+import type { EndSessionsResult } from '../../../src/mysql/activity/kill-overdue-switchover-blockers.ts';
 import type { MemberReport, Members } from '../../../src/mysql/members-interface.ts';
 
 type Verb = keyof Members;

@@ -3,7 +3,7 @@
  * not come to rest in time, everything that must never happen and did, and whether the function's process grows.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import { API_VERSION, KIND, type MysqlRef, refKey } from '../../../src/api/names.ts';
+import { API_VERSION, KIND, type MysqlRef, refKey } from '../../../src/api/object-names-labels-and-ports.ts';
 import { groupName } from '../../../src/controller/desired/credentials-secret.ts';
 import type { EmbeddedCluster } from '../../../src/dev/fakes/embedded-cluster.ts';
 import { EventSources } from '../../../src/dev/fakes/event-sources.ts';

@@ -1,6 +1,13 @@
 /** A turn changes or disturbs a Mysql in a few acts with pauses between them. After the last act, the Mysql must come to rest again. */
 
-import { ANNOTATION, API_VERSION, KIND, LABEL, type MysqlRef, podName } from '../../../src/api/names.ts';
+import {
+  ANNOTATION,
+  API_VERSION,
+  KIND,
+  LABEL,
+  type MysqlRef,
+  podName,
+} from '../../../src/api/object-names-labels-and-ports.ts';
 import { groupName } from '../../../src/controller/desired/credentials-secret.ts';
 import type { EmbeddedCluster } from '../../../src/dev/fakes/embedded-cluster.ts';
 import { at, type JsonObject, textAt } from '../../../src/dev/fakes/kubernetes/index.ts';

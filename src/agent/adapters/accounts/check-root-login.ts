@@ -6,7 +6,7 @@ import type { RootLogin } from '../../../mysql/agent-protocol/root-login-result-
 import { serverError } from '../../../mysql/sql/classify-errors.ts';
 import { Session } from '../../../mysql/sql/session.ts';
 import type { RootPort } from '../../tasks/accounts/check-root-login.ts';
-import { readLine } from '../files.ts';
+import { readLine } from '../pod-local-file-io.ts';
 import type { PodContext } from '../shared-dependencies.ts';
 
 const COUNTERS =

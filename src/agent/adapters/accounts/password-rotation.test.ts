@@ -3,8 +3,8 @@ import { utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { temporaryFolder } from '../../../../test/support/folder.ts';
-import { LocalServer } from '../local-sessions-and-status.ts';
-import { Tools } from '../run-mysql-tools.ts';
+import { LocalServer } from '../local-server-client.ts';
+import { Tools } from '../run-tools-in-mysqld-container.ts';
 import { settingsFrom } from '../settings-from-env.ts';
 import { rotationPort } from './password-rotation.ts';
 

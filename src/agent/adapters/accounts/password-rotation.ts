@@ -5,8 +5,8 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { SECRET_KEY, USER_ROOT_KEY } from '../../../api/secret-keys-and-values.ts';
-import type { RotationPort } from '../../tasks/accounts/password-rotation.ts';
-import { readText } from '../files.ts';
+import type { RotationPort } from '../../tasks/accounts/rotate-system-account-passwords.ts';
+import { readText } from '../pod-local-file-io.ts';
 import { digestOf } from '../secret-digest.ts';
 import type { PodContext } from '../shared-dependencies.ts';
 

@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 import { passwordKey } from '../../../api/secret-keys-and-values.ts';
 import { Session } from '../../../mysql/sql/session.ts';
 import type { UserPasswordsPort } from '../../tasks/accounts/watch-passwords-and-warm-cache.ts';
-import { readLine } from '../files.ts';
+import { readLine } from '../pod-local-file-io.ts';
 import type { PodContext } from '../shared-dependencies.ts';
 
 const PREFIX = passwordKey('');

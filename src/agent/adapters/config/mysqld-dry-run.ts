@@ -5,7 +5,7 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { DryRun } from '../../tasks/config/io-interface.ts';
-import type { ToolResult } from '../run-mysql-tools.ts';
+import type { ToolResult } from '../run-tools-in-mysqld-container.ts';
 import type { PodContext } from '../shared-dependencies.ts';
 
 /** The timeout of one dry run of mysqld. */

@@ -9,7 +9,7 @@ import type { Sql } from '../../../mysql/sql/queryable.ts';
 import { quoteText } from '../../../mysql/sql/quote.ts';
 import type { ConfigPort, SpecConfig } from '../../tasks/config/io-interface.ts';
 import type { SettingsPort } from '../../tasks/config/notify-on-set-global.ts';
-import { readLine, readText, replaceFile } from '../files.ts';
+import { readLine, readText, replaceFile } from '../pod-local-file-io.ts';
 import type { PodContext } from '../shared-dependencies.ts';
 import { STATEMENT_COLUMNS, type StatementCount } from '../unlogged/count-suspect-statements.ts';
 import { DryRuns, joinOptionLines } from './mysqld-dry-run.ts';

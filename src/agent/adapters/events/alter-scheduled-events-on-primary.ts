@@ -12,7 +12,7 @@ import {
   EVENT_SESSION,
   eventFingerprintAt,
   FIND_EVENT_RECORD,
-} from '../../../mysql/enabled-scheduled-events-sql.ts';
+} from '../../../mysql/enabled-events-table-sql.ts';
 import { AS_BYTES } from '../../../mysql/sql/driver.ts';
 import type { Row, Sql } from '../../../mysql/sql/queryable.ts';
 import { quoteText } from '../../../mysql/sql/quote.ts';
@@ -22,8 +22,8 @@ import type {
   PrimaryEvents,
   ScheduledEvent,
 } from '../../tasks/events/scheduled-events-interface.ts';
-import { onlyIf } from '../conditional-sql.ts';
 import type { Login } from '../peer-login.ts';
+import { onlyIf } from '../run-statement-if.ts';
 
 /** The timeout of each statement. */
 const TIMEOUT_MS = 30_000;

@@ -1,6 +1,6 @@
 /** Reads this member's scheduled events, and provides access to those of the primary. */
 
-import { EVENT_FINGERPRINT, EVENT_SESSION } from '../../../mysql/enabled-scheduled-events-sql.ts';
+import { EVENT_FINGERPRINT, EVENT_SESSION } from '../../../mysql/enabled-events-table-sql.ts';
 import type { EventsPort } from '../../tasks/events/scheduled-events-interface.ts';
 import { localLogin } from '../local-login.ts';
 import { peerLogin, readPeers } from '../peer-login.ts';

@@ -7,10 +7,10 @@ import { storageSettingsLine } from '../../../mysql/agent-protocol/volume-settin
 import { parseFollowKeys, REPLICAS_KEY } from '../../../mysql/config/follow-settings-codec.ts';
 import { followerGroupIn } from '../../../mysql/group/follower-group-uuids.ts';
 import type { FollowPort } from '../../tasks/follow/io-interface.ts';
-import { readLine } from '../files.ts';
+import { readLine } from '../pod-local-file-io.ts';
 import type { PodContext } from '../shared-dependencies.ts';
 import { channelPort } from './channel.ts';
-import { memberPort } from './fence-and-promote.ts';
+import { memberPort } from './fence-and-promote-own-server.ts';
 import { sourcePort } from './query-source.ts';
 import { rowsPort } from './row-comparison.ts';
 import { sourceLogin } from './source-login.ts';

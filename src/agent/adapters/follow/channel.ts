@@ -13,7 +13,7 @@ import { getLock, RELEASE_LOCKS } from '../../../mysql/sql/named-lock.ts';
 import type { Sql } from '../../../mysql/sql/queryable.ts';
 import { quoteText } from '../../../mysql/sql/quote.ts';
 import type { ChannelPort, ChannelStatus, Login, StartResult } from '../../tasks/follow/io-interface.ts';
-import { readLine } from '../files.ts';
+import { readLine } from '../pod-local-file-io.ts';
 import type { PodContext } from '../shared-dependencies.ts';
 import { readApplier, readGtidsIfWorkersDeadlocked } from './read-applier-workers.ts';
 import { IS_PRIMARY } from './shared-queries.ts';

@@ -7,7 +7,7 @@ import {
   EVENT_FINGERPRINT,
   EVENT_RECORD,
   FIND_EVENT_RECORD,
-} from '../../../mysql/enabled-scheduled-events-sql.ts';
+} from '../../../mysql/enabled-events-table-sql.ts';
 import { IS_FENCED } from '../../../mysql/group/keep-primary-read-only.ts';
 import { parseGtidSet } from '../../../mysql/gtid.ts';
 import { errorNumberOf } from '../../../mysql/source/client-error-numbers.ts';

@@ -3,7 +3,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { compareServers, type TableOutcome } from '../../../mysql/checksum/compare-tables.ts';
 import { keepOutOfDigests } from '../../../mysql/checksum/prepare-session.ts';
 import { ddlCountIn, showDdlCounters } from '../../../mysql/report/ddl-counters.ts';
-import { excludedSchemasOf, PROVIDER_ID, providerOf } from '../../../mysql/source/cloud-providers.ts';
+import {
+  excludedSchemasOf,
+  PROVIDER_ID,
+  providerOf,
+} from '../../../mysql/source/cloud-provider-accounts-and-schemas.ts';
 import { SYSTEM_SCHEMAS, shownTable } from '../../../mysql/sql/catalog.ts';
 import { serverError } from '../../../mysql/sql/classify-errors.ts';
 import { QUERY_TIMEOUT_MS, type Queryable } from '../../../mysql/sql/queryable.ts';

@@ -11,7 +11,7 @@ import { SYSTEM_SCHEMAS } from '../../../mysql/sql/catalog.ts';
 import { serverError } from '../../../mysql/sql/classify-errors.ts';
 import { quoteName, quoteText } from '../../../mysql/sql/quote.ts';
 import { type InitSqlPort, OVERALL_ENTRY, type RecordState } from '../../tasks/init-sql/io-interface.ts';
-import { readLine } from '../files.ts';
+import { readLine } from '../pod-local-file-io.ts';
 import type { PodContext } from '../shared-dependencies.ts';
 import { chunksOf, firstLineBypassingBinlog, statementsOf } from './read-sql-file.ts';
 

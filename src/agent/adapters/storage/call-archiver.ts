@@ -1,7 +1,7 @@
 /** Calls the binlog archiver over HTTP, and reads the settings for those calls. */
 import type { ArchivePort, ArchiveTiming } from '../../tasks/storage/call-archiver.ts';
 import { ARCHIVE_TIMING } from '../../tasks/storage/call-archiver.ts';
-import { readLine } from '../files.ts';
+import { readLine } from '../pod-local-file-io.ts';
 import { post } from '../post-cloudevent.ts';
 import type { PodContext } from '../shared-dependencies.ts';
 

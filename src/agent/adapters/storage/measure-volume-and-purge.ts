@@ -9,7 +9,6 @@ import {
   type StorageTiming,
 } from '../../tasks/storage/measure-volume-and-purge.ts';
 import type { PurgePort } from '../../tasks/storage/purge-binlogs.ts';
-import { readLine } from '../files.ts';
 import {
   ensureReserveFile,
   exists,
@@ -17,7 +16,8 @@ import {
   logName,
   logsIn,
   sizeOfFilesIn,
-} from '../measure-volume-files.ts';
+} from '../data-volume-file-access.ts';
+import { readLine } from '../pod-local-file-io.ts';
 import type { PodContext } from '../shared-dependencies.ts';
 import { hasArchive } from './call-archiver.ts';
 

@@ -10,8 +10,12 @@ import {
   LAST_SPACE,
   RECOVERY_FILE,
 } from '../../../mysql/full-text/crash-recovery-file.ts';
-import { FULL_TEXT_INDEXES } from '../../../mysql/full-text/list-tables.ts';
-import { SKIPPED_FILE, skipReasonsIn, tableKey } from '../../../mysql/full-text/skipped-rebuilds.ts';
+import { FULL_TEXT_INDEXES } from '../../../mysql/full-text/list-tables-during-restore.ts';
+import {
+  SKIPPED_FILE,
+  skipReasonsIn,
+  tableKey,
+} from '../../../mysql/full-text/restore-skipped-rebuilds-file.ts';
 import { QUERY_TIMEOUT_MS } from '../../../mysql/sql/queryable.ts';
 import { quoteText } from '../../../mysql/sql/quote.ts';
 import type { FullTextPort } from '../../tasks/tables/report-crash-recovered-full-text.ts';

@@ -16,8 +16,8 @@ import { shownTable } from '../../../mysql/sql/catalog.ts';
 import type { Row, Sql } from '../../../mysql/sql/queryable.ts';
 import { Session } from '../../../mysql/sql/session.ts';
 import type { MemberComparisonPort } from '../../tasks/unlogged/compare-member-data.ts';
-import { readLine } from '../files.ts';
 import { peerLogin } from '../peer-login.ts';
+import { readLine } from '../pod-local-file-io.ts';
 import type { PodContext } from '../shared-dependencies.ts';
 
 /** The timeout of the login to each member. */

@@ -3,10 +3,13 @@ import { statSync } from 'node:fs';
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { agentEvidence } from '../../../mysql/agent-protocol/unlogged-writes-codecs.ts';
-import { digestRowsReservedAt, reserveDigestRows } from '../../../mysql/report/reserve-statement-digests.ts';
+import {
+  digestRowsReservedAt,
+  reserveDigestRows,
+} from '../../../mysql/report/reserve-sql-log-bin-digests.ts';
 import { OWN_LOG_OFF, readEvidence } from '../../../mysql/report/unlogged-writes.ts';
 import { type EvidencePort, FINAL_SCAN_TIMEOUT_MS } from '../../tasks/unlogged/collect-evidence.ts';
-import { readText } from '../files.ts';
+import { readText } from '../pod-local-file-io.ts';
 import type { PodContext } from '../shared-dependencies.ts';
 import type { StatementCount } from './count-suspect-statements.ts';
 import { readMemoryTables } from './list-memory-tables.ts';

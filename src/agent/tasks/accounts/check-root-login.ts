@@ -2,7 +2,7 @@
 import type { RootLogin } from '../../../mysql/agent-protocol/root-login-result-codec.ts';
 import { Background } from '../background-runner.ts';
 import type { Context, Task } from '../task-types.ts';
-import type { SystemPasswordRotation } from './password-rotation.ts';
+import type { SystemPasswordRotation } from './rotate-system-account-passwords.ts';
 
 export interface RootPort {
   /** Returns the number of account management statements so far. A statement is counted when it begins. */

@@ -4,7 +4,7 @@
 
 /**
  * Identifies one version of a scheduled event. It changes with every ALTER EVENT
- * (src/mysql/enabled-scheduled-events-sql.ts).
+ * (src/mysql/enabled-events-table-sql.ts).
  */
 export type Fingerprint = string;
 

@@ -9,9 +9,9 @@ import type { FollowSettings } from '../../../mysql/config/follow-settings-codec
 import { Background } from '../background-runner.ts';
 import type { Context, Task, Tick } from '../task-types.ts';
 import { PromotionGate } from './block-promotion-on-differences.ts';
-import { IDLE, isCheckDue, type TaskState, transition } from './check-schedule-state-machine.ts';
 import type { FollowPort } from './io-interface.ts';
 import { type EndReason, Follower } from './replicate-and-promote.ts';
+import { IDLE, isCheckDue, type TaskState, transition } from './replication-check-state-machine.ts';
 import { killingIfDeadlocked } from './restart-on-applier-deadlock.ts';
 
 /**

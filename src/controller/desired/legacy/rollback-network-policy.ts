@@ -7,7 +7,11 @@
 import type { NetworkPolicy } from 'kubernetes-types/networking/v1.d.ts';
 import type { Live, Named } from '../../../api/kubernetes-object.ts';
 import type { Mysql } from '../../../api/mysql.ts';
-import { ADMIN_PORT, replicationPolicyName, selectorLabels } from '../../../api/names.ts';
+import {
+  ADMIN_PORT,
+  replicationPolicyName,
+  selectorLabels,
+} from '../../../api/object-names-labels-and-ports.ts';
 import { ownedMetadata } from '../owner-references.ts';
 
 /**

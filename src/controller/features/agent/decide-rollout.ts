@@ -4,7 +4,7 @@
  * choose.
  */
 import { agentContainerOf } from '../../../api/find-agent-container.ts';
-import { ANNOTATION } from '../../../api/names.ts';
+import { ANNOTATION } from '../../../api/object-names-labels-and-ports.ts';
 import { type AgentReplacement, agentStatusOf } from '../../../api/requested-agent-image.ts';
 import { timestamp } from '../../../api/timestamp.ts';
 import { identityOf } from '../../../kubernetes/client-interface.ts';

@@ -3,7 +3,7 @@
  * signing key.
  */
 import { withGeneration } from '../../../api/applied-generation.ts';
-import { ANNOTATION } from '../../../api/names.ts';
+import { ANNOTATION } from '../../../api/object-names-labels-and-ports.ts';
 import { millisOf, timestamp } from '../../../api/timestamp.ts';
 import { identityOf } from '../../../kubernetes/client-interface.ts';
 import { readValue } from '../../../mysql/agent-protocol/agent-published-values.ts';

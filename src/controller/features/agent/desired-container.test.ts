@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import { aMysql } from '../../../../test/support/settings.ts';
 import { agentContainerOf } from '../../../api/find-agent-container.ts';
 import type { MysqlSpec } from '../../../api/mysql.ts';
-import { AGENT_CONTAINER } from '../../../api/names.ts';
+import { AGENT_CONTAINER } from '../../../api/object-names-labels-and-ports.ts';
 import { podTemplate } from '../../desired/pod-template.ts';
 import { podTemplateConflicts } from '../../desired/pod-template-conflicts.ts';
 import { memoryLimitOf } from '../../desired/split-member-resources.ts';

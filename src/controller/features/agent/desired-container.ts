@@ -4,7 +4,7 @@
  */
 import type { Container } from 'kubernetes-types/core/v1.d.ts';
 import type { MysqlSpec } from '../../../api/mysql.ts';
-import { AGENT_CONTAINER, AGENT_TOKEN_VOLUME } from '../../../api/names.ts';
+import { AGENT_CONTAINER, AGENT_TOKEN_VOLUME } from '../../../api/object-names-labels-and-ports.ts';
 import { restricted } from '../../desired/pod-security.ts';
 import { memberResources } from '../../desired/split-member-resources.ts';
 

@@ -7,7 +7,7 @@ import type { Secret, ServiceAccount } from 'kubernetes-types/core/v1.d.ts';
 import type { Role, RoleBinding } from 'kubernetes-types/rbac/v1.d.ts';
 import type { Named } from '../../../api/kubernetes-object.ts';
 import type { Mysql } from '../../../api/mysql.ts';
-import { agentName, GROUP, PLURAL, podName } from '../../../api/names.ts';
+import { agentName, GROUP, PLURAL, podName } from '../../../api/object-names-labels-and-ports.ts';
 import type { Membership } from '../../desired/operator-settings-types.ts';
 import { ownedMetadata } from '../../desired/owner-references.ts';
 

@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ContainerStatus, Pod } from 'kubernetes-types/core/v1.d.ts';
-import { AGENT_CONTAINER, AGENT_TOKEN_VOLUME, ANNOTATION, SERVER_CONTAINER } from '../../../api/names.ts';
+import {
+  AGENT_CONTAINER,
+  AGENT_TOKEN_VOLUME,
+  ANNOTATION,
+  SERVER_CONTAINER,
+} from '../../../api/object-names-labels-and-ports.ts';
 import type { SuccessfulReport } from '../../../mysql/members-interface.ts';
 import { agentHealthOf } from './facts.ts';
 

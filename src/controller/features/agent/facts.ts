@@ -4,7 +4,7 @@
  */
 import type { ContainerStatus, Pod } from 'kubernetes-types/core/v1.d.ts';
 import { agentContainerOf } from '../../../api/find-agent-container.ts';
-import { SERVER_CONTAINER } from '../../../api/names.ts';
+import { SERVER_CONTAINER } from '../../../api/object-names-labels-and-ports.ts';
 import {
   type AgentReplacement,
   agentImageOn,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aCluster, settings } from '../../../../test/support/cluster.ts';
 import { aRun } from '../../../../test/support/jobs.ts';
-import { ANNOTATION } from '../../../api/names.ts';
+import { ANNOTATION } from '../../../api/object-names-labels-and-ports.ts';
 import type { Live } from '../../../kubernetes/client-interface.ts';
 import { decide } from '../../decide/decide.ts';
 import { factsOf } from '../../facts/facts.ts';

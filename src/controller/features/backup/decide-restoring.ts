@@ -4,7 +4,7 @@
  * group then starts as it does after an outage, and the other members clone member 0.
  */
 
-import { ANNOTATION, claimName, restoreName } from '../../../api/names.ts';
+import { ANNOTATION, claimName, restoreName } from '../../../api/object-names-labels-and-ports.ts';
 import type { Action } from '../../actions/action.ts';
 import type { Conclusion, Rule } from '../../decide/rule-types.ts';
 import { sentence } from '../../facts/format-sentence.ts';

@@ -10,7 +10,7 @@
 import type { CronJob, Job } from 'kubernetes-types/batch/v1.d.ts';
 import type { Live, Named } from '../../../api/kubernetes-object.ts';
 import { conditionOf, isArchived, type Mysql } from '../../../api/mysql.ts';
-import { ANNOTATION, backupName } from '../../../api/names.ts';
+import { ANNOTATION, backupName } from '../../../api/object-names-labels-and-ports.ts';
 import { millisOf } from '../../../api/timestamp.ts';
 import { NOT_BACKED_UP } from '../../../api/velero-labels.ts';
 import { type ArchiverStatus, archiverStatusOn } from '../../../backup/status/archiver-status.ts';
@@ -19,7 +19,7 @@ import { seriesOf } from '../../../mysql/upgrade-paths.ts';
 import { digest } from '../../desired/detect-object-drift.ts';
 import { destinationDigest } from '../../desired/job-template.ts';
 import { isOurs, ownedMetadata } from '../../desired/owner-references.ts';
-import { unreplayableChangeSinceBackup } from './desired-detect-outdated-backup.ts';
+import { unreplayableChangeSinceBackup } from './desired-detect-unreplayable-changes.ts';
 import { type LastSuccessfulBackup, nextBackupDeadline, startedAt } from './desired-next-backup-deadline.ts';
 import { mismatchTimeAfterBackup } from './desired-recheck-after-mismatch.ts';
 

@@ -7,7 +7,7 @@ import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
 import type { Volume } from 'kubernetes-types/core/v1.d.ts';
 import type { Named } from '../../../api/kubernetes-object.ts';
 import { type Mysql, type MysqlSpec, scratchClassOf } from '../../../api/mysql.ts';
-import { backupName, verifyName } from '../../../api/names.ts';
+import { backupName, verifyName } from '../../../api/object-names-labels-and-ports.ts';
 import { NOT_BACKED_UP } from '../../../api/velero-labels.ts';
 import type { JobKind, Step } from '../../desired/job-step-types.ts';
 import { jobTemplate } from '../../desired/job-template.ts';

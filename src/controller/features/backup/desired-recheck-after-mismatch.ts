@@ -4,7 +4,7 @@
  * two cannot trigger each other forever.
  */
 import type { Mysql, MysqlStatus } from '../../../api/mysql.ts';
-import { verifyName } from '../../../api/names.ts';
+import { verifyName } from '../../../api/object-names-labels-and-ports.ts';
 import { millisOf } from '../../../api/timestamp.ts';
 import { digest } from '../../desired/detect-object-drift.ts';
 import { type LastSuccessfulBackup, startedAt } from './desired-next-backup-deadline.ts';

@@ -13,7 +13,7 @@ import { ARCHIVE_LATE_MS } from '../../../mysql/agent-protocol/archive-delay-thr
 import { timelineOf, timeOf } from '../../../mysql/group/timeline-marker-gtids.ts';
 import { contains, parseGtidSet } from '../../../mysql/gtid.ts';
 import { sentence } from '../../facts/format-sentence.ts';
-import type { WrittenGtids } from '../../facts/written-transactions.ts';
+import type { WrittenGtids } from '../../facts/known-written-gtids.ts';
 import type { Observed } from '../../observe/observed.ts';
 import { archiveBeganBy, reachesArchive } from './desired-automatic-backup-triggers.ts';
 

@@ -10,8 +10,8 @@ import { millisOf, timestamp } from '../../../api/timestamp.ts';
 import { NOT_CONFIGURED } from '../../desired/owned-objects-table.ts';
 import { type JobRun, jobOutcomeOfPod } from '../../facts/finished-job-outcomes.ts';
 import { sentence } from '../../facts/format-sentence.ts';
+import type { WrittenGtids } from '../../facts/known-written-gtids.ts';
 import { troubleWithSettings } from '../../facts/unsafe-settings.ts';
-import type { WrittenGtids } from '../../facts/written-transactions.ts';
 import type { Observed } from '../../observe/observed.ts';
 import { usesCurrentDestination } from './desired-automatic-backup-triggers.ts';
 import {

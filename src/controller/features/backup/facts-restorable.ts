@@ -9,7 +9,7 @@ import { restoreCapacityBytes } from '../../../backup/status/backup-due-by-binlo
 import { compareVersions } from '../../../mysql/dialect-for-version.ts';
 import { seriesOf, upgradeObstacle } from '../../../mysql/upgrade-paths.ts';
 import type { Observed } from '../../observe/observed.ts';
-import { unreplayableChangeSinceBackup } from './desired-detect-outdated-backup.ts';
+import { unreplayableChangeSinceBackup } from './desired-detect-unreplayable-changes.ts';
 import type { LastSuccessfulBackup } from './desired-next-backup-deadline.ts';
 import { replaySettingsStatus } from './facts-binlog-replay-settings.ts';
 

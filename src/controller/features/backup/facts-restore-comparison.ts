@@ -3,7 +3,7 @@
  * recorded until a later comparison finds equal checksums.
  */
 import type { Mysql } from '../../../api/mysql.ts';
-import { verifyName } from '../../../api/names.ts';
+import { verifyName } from '../../../api/object-names-labels-and-ports.ts';
 import { millisOf, timestamp } from '../../../api/timestamp.ts';
 import { describeDifference } from '../../../backup/status/row-comparison-result.ts';
 import type { JobRun } from '../../facts/finished-job-outcomes.ts';

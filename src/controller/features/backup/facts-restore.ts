@@ -4,8 +4,8 @@
  */
 
 import { controllerOf } from '../../../api/kubernetes-object.ts';
-import { ANNOTATION } from '../../../api/names.ts';
-import { containerStatusesOf } from '../../../api/pod-termination.ts';
+import { ANNOTATION } from '../../../api/object-names-labels-and-ports.ts';
+import { containerStatusesOf } from '../../../api/pod-termination-times.ts';
 import { type Identity, identityOf } from '../../../kubernetes/client-interface.ts';
 import { jobOutcomeOfPod } from '../../facts/finished-job-outcomes.ts';
 import type { PendingJob } from '../../facts/pending-jobs.ts';

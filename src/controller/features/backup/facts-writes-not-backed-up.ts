@@ -7,7 +7,7 @@ import type { ProtectionReason } from '../../../api/reasons.ts';
 import { millisOf, timestamp } from '../../../api/timestamp.ts';
 import type { ArchiverStatus } from '../../../backup/status/archiver-status.ts';
 import { contains, type GtidSet, isGtidSet, parseGtidSet, union } from '../../../mysql/gtid.ts';
-import type { WrittenGtids } from '../../facts/written-transactions.ts';
+import type { WrittenGtids } from '../../facts/known-written-gtids.ts';
 import type { Observed } from '../../observe/observed.ts';
 import { reachesArchive } from './desired-automatic-backup-triggers.ts';
 import { BACKUP_GRACE_MS, type LastSuccessfulBackup, startedAt } from './desired-next-backup-deadline.ts';

@@ -4,7 +4,7 @@
 
 import { acceptedDifferences, findingsIn, type ReportedComparison } from '../../../api/follower-promotion.ts';
 import type { Mysql } from '../../../api/mysql.ts';
-import { ANNOTATION, NOT_COMPARED } from '../../../api/names.ts';
+import { ANNOTATION, NOT_COMPARED } from '../../../api/object-names-labels-and-ports.ts';
 import type { FollowerChannelStatus } from '../../../mysql/agent-protocol/follower-channel-status-codec.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { type ComparisonStatus, cannotCompare } from './facts-promotion-comparison.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aCluster, gtids, settings } from '../../../../test/support/cluster.ts';
 import { conditionOf, type MysqlSpec, type MysqlStatus } from '../../../api/mysql.ts';
-import { ANNOTATION } from '../../../api/names.ts';
+import { ANNOTATION } from '../../../api/object-names-labels-and-ports.ts';
 import {
   abbreviateDifferences,
   type Comparison,

@@ -5,7 +5,7 @@
 
 import { isSourceDeclaredLost, isToBePromoted } from '../../../api/follower-promotion.ts';
 import { conditionOf, isPromoted, type MysqlSpec } from '../../../api/mysql.ts';
-import { ANNOTATION, LOST_SOURCE } from '../../../api/names.ts';
+import { ANNOTATION, LOST_SOURCE } from '../../../api/object-names-labels-and-ports.ts';
 import { identityOf } from '../../../kubernetes/client-interface.ts';
 import { readValue } from '../../../mysql/agent-protocol/agent-published-values.ts';
 import type { FollowerChannelStatus } from '../../../mysql/agent-protocol/follower-channel-status-codec.ts';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { ConfigMap, Secret } from 'kubernetes-types/core/v1.d.ts';
 import { aCluster, settings } from '../../../../test/support/cluster.ts';
 import type { Mysql, MysqlSpec } from '../../../api/mysql.ts';
-import { ANNOTATION } from '../../../api/names.ts';
+import { ANNOTATION } from '../../../api/object-names-labels-and-ports.ts';
 import { SECRET_KEY, valueIn } from '../../../api/secret-keys-and-values.ts';
 import { parseFollowKeys, REPLICAS_KEY } from '../../../mysql/config/follow-settings-codec.ts';
 import { isFollowerGroup } from '../../../mysql/group/follower-group-uuids.ts';

@@ -9,7 +9,7 @@ import {
   isToBePromoted,
 } from '../../../api/follower-promotion.ts';
 import { isPromoted, type Mysql, type MysqlSpec } from '../../../api/mysql.ts';
-import { NOT_COMPARED } from '../../../api/names.ts';
+import { NOT_COMPARED } from '../../../api/object-names-labels-and-ports.ts';
 import {
   type FollowSettings,
   formatFollowSettings,

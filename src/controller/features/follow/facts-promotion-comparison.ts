@@ -10,7 +10,7 @@ import {
   type ReportedComparison,
 } from '../../../api/follower-promotion.ts';
 import type { Mysql } from '../../../api/mysql.ts';
-import { NOT_COMPARED } from '../../../api/names.ts';
+import { NOT_COMPARED } from '../../../api/object-names-labels-and-ports.ts';
 import { timestamp } from '../../../api/timestamp.ts';
 import { readValue } from '../../../mysql/agent-protocol/agent-published-values.ts';
 import type { Comparison } from '../../../mysql/agent-protocol/promotion-comparison-codec.ts';

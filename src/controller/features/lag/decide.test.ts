@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aCluster, type ClusterBuilder, gtids, NOW, settings } from '../../../../test/support/cluster.ts';
-import { LABEL } from '../../../api/names.ts';
+import { LABEL } from '../../../api/object-names-labels-and-ports.ts';
 import type { MemberReport } from '../../../mysql/members-interface.ts';
 import { decide } from '../../decide/decide.ts';
 import { factsOf } from '../../facts/facts.ts';

@@ -12,10 +12,10 @@ import {
   primaryServiceName,
   SQL_PORT,
   secretName,
-} from '../../../api/names.ts';
+} from '../../../api/object-names-labels-and-ports.ts';
 import { poolerReplicas } from '../../../api/pooler-sizing.ts';
 import { PAIR_KEY, POOLER_KEY } from '../../../api/secret-keys-and-values.ts';
-import { inheritedLabels } from '../../desired/job-placement.ts';
+import { inheritedLabels } from '../../desired/job-affinity-and-metadata.ts';
 import type { PodDefaults } from '../../desired/operator-settings-types.ts';
 import { podSecurity, restricted } from '../../desired/pod-security.ts';
 import { NODE, placement, withoutOperatorKeys } from '../../desired/pod-template.ts';

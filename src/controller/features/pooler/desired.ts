@@ -4,7 +4,7 @@ import type { Service } from 'kubernetes-types/core/v1.d.ts';
 import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1.d.ts';
 import type { Live, Named } from '../../../api/kubernetes-object.ts';
 import type { Mysql } from '../../../api/mysql.ts';
-import { poolerName, poolerSelector } from '../../../api/names.ts';
+import { poolerName, poolerSelector } from '../../../api/object-names-labels-and-ports.ts';
 import { poolerReplicas, serverConnectionsOfPod } from '../../../api/pooler-sizing.ts';
 import type { DesiredSettings, PodDefaults } from '../../desired/operator-settings-types.ts';
 import { ownedByDeployment, ownedMetadata } from '../../desired/owner-references.ts';

@@ -3,7 +3,7 @@
  * members.
  */
 import { conditionOf, type MysqlStatus } from '../../../api/mysql.ts';
-import { poolerName } from '../../../api/names.ts';
+import { poolerName } from '../../../api/object-names-labels-and-ports.ts';
 import { isReady } from '../../../api/pod-readiness.ts';
 import { poolerReplicas } from '../../../api/pooler-sizing.ts';
 import type { PoolerReason } from '../../../api/reasons.ts';

@@ -3,7 +3,7 @@
  * only a scrambled password, which the pooler cannot use to log in to the server. The operator therefore
  * first logs in to the pod as that user, as it does to fill a server's authentication cache.
  */
-import { POOLER_STATUS_PORT, SQL_PORT } from '../../../api/names.ts';
+import { POOLER_STATUS_PORT, SQL_PORT } from '../../../api/object-names-labels-and-ports.ts';
 import { sendPassword } from '../../../mysql/accounts/log-in-through-pooler.ts';
 import type { WantedUser } from '../../../mysql/members-interface.ts';
 import type { Observed } from '../../observe/observed.ts';

@@ -1,7 +1,7 @@
 /** Lists the pooler's pods, and tests whether a login through each of them reaches the primary. */
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { conditionOf, type Mysql } from '../../../api/mysql.ts';
-import { poolerSelector, SQL_PORT } from '../../../api/names.ts';
+import { poolerSelector, SQL_PORT } from '../../../api/object-names-labels-and-ports.ts';
 import { isReady } from '../../../api/pod-readiness.ts';
 import type { Cluster, Live } from '../../../kubernetes/client-interface.ts';
 import {

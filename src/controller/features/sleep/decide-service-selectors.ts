@@ -5,7 +5,7 @@
  */
 
 import type { Service } from 'kubernetes-types/core/v1.d.ts';
-import { doorbellSelector, LABEL } from '../../../api/names.ts';
+import { doorbellSelector, LABEL } from '../../../api/object-names-labels-and-ports.ts';
 import { identityOf, type Live } from '../../../kubernetes/client-interface.ts';
 import type { Action } from '../../actions/action.ts';
 import { needsNotReadyAddresses } from '../../decide/publish-not-ready-addresses.ts';

@@ -8,7 +8,7 @@ import { timestamp } from '../../../api/timestamp.ts';
 import type { Action } from '../../actions/action.ts';
 import type { Rule } from '../../decide/rule-types.ts';
 import type { Facts } from '../../facts/facts.ts';
-import { writeSleepRecord } from './decide-sleep-record.ts';
+import { writeSleepRecord } from './decide-statefulset-sleep-annotation.ts';
 import { causeToWake, isWaking } from './facts.ts';
 
 export function wakeForTenants(facts: Facts): readonly Action[] {

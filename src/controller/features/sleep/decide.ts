@@ -12,7 +12,7 @@ import { names } from '../../decide/message-parts.ts';
 import type { Conclusion, Rule } from '../../decide/rule-types.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { serviceSelectorPatches } from './decide-service-selectors.ts';
-import { writeSleepRecord } from './decide-sleep-record.ts';
+import { writeSleepRecord } from './decide-statefulset-sleep-annotation.ts';
 import { causeToWake, isWaking, keptAwakeBy } from './facts.ts';
 
 /**

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { someSettings } from '../../../../test/support/settings.ts';
 import type { Mysql, MysqlSpec } from '../../../api/mysql.ts';
-import { LABEL } from '../../../api/names.ts';
+import { LABEL } from '../../../api/object-names-labels-and-ports.ts';
 import { eventRouteOf } from '../../../runtime/event/route-to-mysql.ts';
 import { disruptionBudget } from '../../desired/disruption-budget.ts';
 import { podTemplate } from '../../desired/pod-template.ts';

@@ -15,9 +15,9 @@ import {
   ownedLabels,
   SQL_PORT,
   selectorLabels,
-} from '../../../api/names.ts';
+} from '../../../api/object-names-labels-and-ports.ts';
 import type { SleepRecord } from '../../../api/sleep-state-annotation.ts';
-import { inheritedAnnotations, listOf } from '../../desired/job-placement.ts';
+import { inheritedAnnotations, listOf } from '../../desired/job-affinity-and-metadata.ts';
 import { quotaLimits } from '../../desired/limits-for-resource-quota.ts';
 import type { DesiredSettings } from '../../desired/operator-settings-types.ts';
 import { ownedByDeployment, ownedMetadata } from '../../desired/owner-references.ts';

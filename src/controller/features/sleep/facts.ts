@@ -1,9 +1,9 @@
 /** Determines a Mysql's sleep phase, and the reasons that keep it awake or wake it. */
 
 import type { MysqlStatus } from '../../../api/mysql.ts';
-import { ANNOTATION, doorbellName } from '../../../api/names.ts';
+import { ANNOTATION, doorbellName } from '../../../api/object-names-labels-and-ports.ts';
 import { isReady } from '../../../api/pod-readiness.ts';
-import { containerStatusesOf } from '../../../api/pod-termination.ts';
+import { containerStatusesOf } from '../../../api/pod-termination-times.ts';
 import type { State } from '../../../api/reasons.ts';
 import { TRAITS } from '../../../api/state-traits.ts';
 import { durationOf, millisOf, timestamp } from '../../../api/timestamp.ts';

@@ -4,7 +4,7 @@
  */
 
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
-import { DOORBELL_PORT, LABEL } from '../../../api/names.ts';
+import { DOORBELL_PORT, LABEL } from '../../../api/object-names-labels-and-ports.ts';
 import type { DoorbellStatus, SleepRecord } from '../../../api/sleep-state-annotation.ts';
 import type { Live } from '../../../kubernetes/client-interface.ts';
 import { readValue } from '../../../mysql/agent-protocol/agent-published-values.ts';

@@ -2,12 +2,12 @@
  * The rules for evidence of writes that bypassed the binary log. After such writes, another primary could
  * serve different rows, so planned changes of the primary wait until the members are known to agree.
  */
-import { ANNOTATION } from '../../../api/names.ts';
+import { ANNOTATION } from '../../../api/object-names-labels-and-ports.ts';
 import { readValue } from '../../../mysql/agent-protocol/agent-published-values.ts';
-import { awaitingConfigValidation } from '../../decide/await-config-change.ts';
+import { awaitingConfigValidation } from '../../decide/await-config-validation.ts';
 import { joining } from '../../decide/joining.ts';
+import { notWritable, storageDegraded } from '../../decide/member-cannot-commit.ts';
 import { names } from '../../decide/message-parts.ts';
-import { notWritable, storageDegraded } from '../../decide/not-writable.ts';
 import { rollingOut } from '../../decide/rolling-out.ts';
 import { type Conclusion, firstOf, type Rule } from '../../decide/rule-types.ts';
 import { rebuildAdvice } from '../../decide/tables-differ.ts';
@@ -15,7 +15,7 @@ import { haltingRollout } from '../../decide/unready-sidecars.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { canCloneFrom } from '../../facts/rebuild-eligibility.ts';
 import { following } from '../follow/decide.ts';
-import { NO_AGENT } from './facts-comparison.ts';
+import { NO_AGENT } from './facts-member-row-comparison.ts';
 import { evidenceOn, type Indicator, type IndicatorKind } from './facts-new-evidence.ts';
 import { deferralMessage } from './facts-recurring-evidence.ts';
 

@@ -3,10 +3,10 @@
  * (status.unloggedWrites.round). A new version requires a new comparison of the members and a new backup.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { Claim } from '../../facts/claims-and-lost-data.ts';
-import type { TableDefinitionFacts } from '../../facts/differing-tables.ts';
+import type { TableDefinitionFacts } from '../../facts/differing-table-definitions.ts';
 import type { MemberView } from '../../facts/member-view.ts';
 import { harmOf, type SettingsFacts } from '../../facts/unsafe-settings.ts';
+import type { Claim } from '../../facts/volume-claims-and-lost-members.ts';
 import type { Observed } from '../../observe/observed.ts';
 import type { NewEvidence } from './facts-new-evidence.ts';
 import { type Indicator, isSameIndicator, newEvidence, type UnloggedStatus } from './facts-new-evidence.ts';

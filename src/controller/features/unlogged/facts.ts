@@ -11,6 +11,7 @@ import {
 import type { MemberView } from '../../facts/member-view.ts';
 import type { Protection } from '../backup/facts-protected-condition.ts';
 import { outdatedBySessionUntil } from './desired-detect-outdated-backup.ts';
+import { type EvidenceVersion, evidenceVersionOf, type UnloggedInput } from './facts-evidence.ts';
 import {
   comparerOf,
   comparisonOf,
@@ -18,8 +19,7 @@ import {
   differencesOfPresentMembers,
   type MemberComparison,
   unreadMembers,
-} from './facts-comparison.ts';
-import { type EvidenceVersion, evidenceVersionOf, type UnloggedInput } from './facts-evidence.ts';
+} from './facts-member-row-comparison.ts';
 import type { Indicator, UnloggedStatus } from './facts-new-evidence.ts';
 import { deferralMessage } from './facts-recurring-evidence.ts';
 

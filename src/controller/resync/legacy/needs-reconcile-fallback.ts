@@ -6,7 +6,7 @@
  * derives from the other fields whether a Mysql needs a reconcile.
  */
 import { type Mysql, type MysqlStatus, mayBeProtected } from '../../../api/mysql.ts';
-import { podName } from '../../../api/names.ts';
+import { podName } from '../../../api/object-names-labels-and-ports.ts';
 import { poolerReplicas } from '../../../api/pooler-sizing.ts';
 import { isAsleep } from '../../../api/sleep-state-annotation.ts';
 import { millisOf } from '../../../api/timestamp.ts';

@@ -3,7 +3,7 @@
  * iteration of an agent's main loop.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { LABEL } from '../../../api/names.ts';
+import { LABEL } from '../../../api/object-names-labels-and-ports.ts';
 import { type Api, textAt } from '../kubernetes/index.ts';
 import type { GroupModel, Server } from '../mysql/index.ts';
 import { VirtualTime } from '../time/virtual-time.ts';

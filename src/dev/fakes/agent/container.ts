@@ -8,8 +8,8 @@ import type { VirtualTime } from '../time/virtual-time.ts';
 import { AT_REST_AFTER_MS, nextTickAt, TICKS_TO_REACT } from './main-loop-schedule.ts';
 import type { AgentPod, Mounts, Sinks } from './ports/agent-pod-interface.ts';
 import { respondsLocally } from './ports/member-status-session.ts';
-import { AgentProcess, type AgentStep } from './process.ts';
 import { mountsOf } from './read-mounted-config.ts';
+import { AgentProcess, type AgentStep } from './simulated-agent-process.ts';
 
 /** Callbacks with which a test observes the agents and injects faults. */
 export interface AgentHooks {

@@ -2,4 +2,4 @@
 export { SimulatedAgentManager } from './agent-manager.ts';
 export type { AgentContainer, AgentHooks } from './container.ts';
 export type { Sinks } from './ports/agent-pod-interface.ts';
-export type { AgentStep } from './process.ts';
+export type { AgentStep } from './simulated-agent-process.ts';

@@ -2,7 +2,7 @@
  * Reads the contents of the agent's mounted volumes from the fake API server. Unlike with a real kubelet,
  * changes arrive without delay.
  */
-import { agentName, configMapName, LABEL } from '../../../api/names.ts';
+import { agentName, configMapName, LABEL } from '../../../api/object-names-labels-and-ports.ts';
 import { type Api, at, textAt } from '../kubernetes/index.ts';
 import type { Server } from '../mysql/index.ts';
 import type { Mounts } from './ports/agent-pod-interface.ts';

@@ -5,11 +5,11 @@
  */
 import { createHash } from 'node:crypto';
 import { text } from 'node:stream/consumers';
-import { type MysqlRef, refKey } from '../../../api/names.ts';
+import { type MysqlRef, refKey } from '../../../api/object-names-labels-and-ports.ts';
 import { notCompared, verdictOf } from '../../../backup/compare/verdict.ts';
+import type { Checksums, NotCompared, TableSum } from '../../../backup/job/live-table-checksums-file.ts';
 import { initOnlyVariablesIn, type ServerFacts } from '../../../backup/job/parse-server-facts-file.ts';
 import { readSettings } from '../../../backup/job/settings.ts';
-import type { Checksums, NotCompared, TableSum } from '../../../backup/job/table-checksums-file.ts';
 import { Catalogue } from '../../../backup/repository/backup-catalogue.ts';
 import { folderOf, newName } from '../../../backup/repository/backup-object-names.ts';
 import { BinlogCatalogue } from '../../../backup/repository/binlog-catalogue.ts';

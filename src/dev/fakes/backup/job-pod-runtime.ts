@@ -3,7 +3,7 @@
  * virtual clock of the simulated servers.
  */
 
-import { LABEL } from '../../../api/names.ts';
+import { LABEL } from '../../../api/object-names-labels-and-ports.ts';
 import { failureOf, formatTerminationMessage } from '../../../backup/job/format-termination-message.ts';
 import type { FailureReason, TerminationMessage } from '../../../backup/status/termination-message.ts';
 import { Retryable } from '../../../errors.ts';

@@ -7,7 +7,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { ownedLabels } from '../../../api/names.ts';
+import { ownedLabels } from '../../../api/object-names-labels-and-ports.ts';
 import { sourcesIn } from '../../../backup/archiver/choose-source-members.ts';
 import { ship } from '../../../backup/archiver/ship-segments.ts';
 import { Catalogue } from '../../../backup/repository/backup-catalogue.ts';

@@ -1,6 +1,6 @@
 /** The sessions of applications on one modelled server, as performance_schema counts them. */
 
-import type { Activity } from '../../../mysql/activity/describe-session-activity.ts';
+import type { Activity } from '../../../mysql/activity/describe-work-delaying-switchover.ts';
 import { SHORT_WORK_SECONDS } from '../../../mysql/activity/session-grace-period.ts';
 
 export interface Session {

@@ -1,6 +1,6 @@
 /** Implements `ServerSessions`, which lists and kills long-running sessions, for a simulated server. */
 
-import type { ServerSessions } from '../../../mysql/activity/end-overdue-sessions.ts';
+import type { ServerSessions } from '../../../mysql/activity/kill-overdue-switchover-blockers.ts';
 import type { GroupModel } from './group-replication-model.ts';
 import type { Server } from './server.ts';
 

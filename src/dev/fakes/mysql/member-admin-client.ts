@@ -3,7 +3,10 @@
  * implements it for real ones.
  */
 import { Permanent, Retryable } from '../../../errors.ts';
-import { type EndSessionsResult, killOverdueBlockers } from '../../../mysql/activity/end-overdue-sessions.ts';
+import {
+  type EndSessionsResult,
+  killOverdueBlockers,
+} from '../../../mysql/activity/kill-overdue-switchover-blockers.ts';
 import { readValue, type Texts } from '../../../mysql/agent-protocol/agent-published-values.ts';
 import { dialectFor } from '../../../mysql/dialect-for-version.ts';
 import { formatGtidSet, isEmpty } from '../../../mysql/gtid.ts';

@@ -5,7 +5,7 @@
 
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server } from 'node:net';
-import { adminPortOf } from '../../../api/names.ts';
+import { adminPortOf } from '../../../api/object-names-labels-and-ports.ts';
 
 export const LOOPBACK_HOST = '127.0.0.1';
 

@@ -1,6 +1,6 @@
 /** Describes a write to the API server, for the output of `npm start`. */
 
-import { LABEL } from '../../../api/names.ts';
+import { LABEL } from '../../../api/object-names-labels-and-ports.ts';
 import type { Request } from '../../../kubernetes/request.ts';
 import { type JsonObject, textAt } from '../../fakes/kubernetes/index.ts';
 

@@ -1,6 +1,6 @@
 /** Describes the outcome of each container of a backup or restore Job, for the output of `npm start`. */
 
-import { LABEL } from '../../../api/names.ts';
+import { LABEL } from '../../../api/object-names-labels-and-ports.ts';
 import { parseTerminationMessage } from '../../../backup/status/termination-message.ts';
 import { at, type JsonObject, nameOf, namespaceOf, objectsAt, textAt } from '../../fakes/kubernetes/index.ts';
 

@@ -1,7 +1,7 @@
 /** Prints the progress of `npm start` as text or JSON, and passes the same lines to the status page. */
 import { styleText } from 'node:util';
 import type { Condition } from '../../../api/mysql.ts';
-import { type MysqlRef, refKey } from '../../../api/names.ts';
+import { type MysqlRef, refKey } from '../../../api/object-names-labels-and-ports.ts';
 import type { ReconcileResult } from '../../../controller/result.ts';
 import { TENANT_SCAN_SUBJECT } from '../../../runtime/event/queue-job-types.ts';
 import { WATCHED } from '../../../runtime/event/watched-kinds.ts';

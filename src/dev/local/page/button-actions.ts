@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import type { Mysql } from '../../../api/mysql.ts';
-import { API_VERSION, backupName, KIND, type MysqlRef } from '../../../api/names.ts';
+import { API_VERSION, backupName, KIND, type MysqlRef } from '../../../api/object-names-labels-and-ports.ts';
 import type { EmbeddedCluster } from '../../fakes/embedded-cluster.ts';
 import { type JsonObject, textAt } from '../../fakes/kubernetes/index.ts';
 import { applyCommand, samplePath } from '../../paths.ts';

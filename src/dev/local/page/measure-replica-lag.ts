@@ -4,7 +4,7 @@
  */
 import type { Pod, Secret } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../../api/mysql.ts';
-import { certificateName, secretName } from '../../../api/names.ts';
+import { certificateName, secretName } from '../../../api/object-names-labels-and-ports.ts';
 import type { Live } from '../../../kubernetes/client-interface.ts';
 import { accessFromSecrets } from '../../../mysql/accounts/credentials-from-secrets.ts';
 import { count, parseGtidSet, subtract } from '../../../mysql/gtid.ts';

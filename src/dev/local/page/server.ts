@@ -7,7 +7,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import type { Mysql } from '../../../api/mysql.ts';
-import { API_VERSION, KIND, refKey } from '../../../api/names.ts';
+import { API_VERSION, KIND, refKey } from '../../../api/object-names-labels-and-ports.ts';
 import type { Members } from '../../../mysql/members-interface.ts';
 import type { EmbeddedCluster } from '../../fakes/embedded-cluster.ts';
 import { conditionOf, isLocalRequest, textAt } from '../../fakes/kubernetes/index.ts';
@@ -172,7 +172,8 @@ export async function servePage(options: PageOptions): Promise<Page> {
 
   const stops = [
     show.onRow((row) => {
-      // Skip the rows about delivered events, because `observeReconcilerRequests` below adds a row for every request.
+      // Skip the rows about delivered events, because `observeReconcilerRequests` below adds a row for every
+      // request.
       if (row.what !== 'nudge' && (row.what !== 'event' || row.colour === 'red')) add(row);
     }),
     api.onChange(scheduleUpdate),

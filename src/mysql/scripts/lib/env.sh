@@ -21,7 +21,7 @@ MYSQL=${MYSQL:-mysql}
 ORDINAL=${POD_NAME##*-}
 HOST=${HOST_NAME:-$POD_NAME.$NODES_SERVICE.$POD_NAMESPACE.svc}
 PORT=${SQL_PORT:-3306}
-# Prints the administrative port for an SQL port. It must agree with src/api/names.ts.
+# Prints the administrative port for an SQL port. It must agree with src/api/object-names-labels-and-ports.ts.
 admin_port_of() { echo $(($1 == 3306 ? 33062 : $1 + 1)); }
 XCOM_PORT=${XCOM_PORT:-33061}
 # The file whose content the kubelet reports as the container's termination message.

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Runs programs of the MySQL image for the agent, which is in another container
-# (src/agent/adapters/run-mysql-tools.ts). Each request is a folder, and a line in the pipe announces a new
-# one. Agents of later releases also use this script, so a request must never change its meaning.
+# (src/agent/adapters/run-tools-in-mysqld-container.ts). Each request is a folder, and a line in the pipe
+# announces a new one. Agents of later releases also use this script, so a request must never change its
+# meaning.
 set -uo pipefail
 shopt -s nullglob
 . "${BASH_SOURCE%/*}/env.sh"

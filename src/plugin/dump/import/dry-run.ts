@@ -14,7 +14,7 @@ import { missingFeatures, type ServerFeatures } from './check-server-features.ts
 import type { ImportMessages } from './collect-messages.ts';
 import { ADVICE, LIMIT_ADVICE, PACKET_ADVICE } from './error-advice.ts';
 import { isSystemSchema, type Rewriter } from './rewrite.ts';
-import { programKind } from './rewrite-stored-programs.ts';
+import { programKind } from './rewrite-routine-types-and-engines.ts';
 import { SchemaObjectTracker, type ServerObjects } from './track-schema-objects.ts';
 import { refusalsOf } from './unsupported-statements.ts';
 import type { ServerError, TrialRun } from './validate-on-server.ts';

@@ -2,8 +2,8 @@
 
 import type { SqlSession } from '../../client/sql-session.ts';
 import type { DryRunServer } from './dry-run.ts';
-import { type AccountPrivileges, readAccountPrivileges } from './read-account-privileges.ts';
-import type { Constraint } from './rewrite-constraints.ts';
+import { type AccountPrivileges, readAccountPrivileges } from './read-database-owners-and-privileges.ts';
+import type { Constraint } from './rewrite-mariadb-and-myisam-constraints.ts';
 
 export interface ImportTarget extends DryRunServer {
   /** The accounts that exist on the server, each as `user@host`. */

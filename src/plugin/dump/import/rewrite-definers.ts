@@ -8,7 +8,7 @@ import { quoteName } from '../../../mysql/sql/quote.ts';
 import { ACCOUNT, type Statement, tableOf } from '../parse/classify-statements.ts';
 import { IDENTIFIER, type MaskedSql, pattern } from '../parse/search-outside-quotes.ts';
 import { errorAtLine } from '../parse/split-statements.ts';
-import type { AccountPrivileges, Privilege } from './read-account-privileges.ts';
+import type { AccountPrivileges, Privilege } from './read-database-owners-and-privileges.ts';
 import type { ReportChange } from './rewrite-table-definitions.ts';
 
 export interface DefinerContext {

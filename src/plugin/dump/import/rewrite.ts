@@ -23,9 +23,13 @@ import type { ImportMessages } from './collect-messages.ts';
 import { GeneratedColumns } from './drop-generated-column-values.ts';
 import type { KeysAddedAfterRows } from './find-keys-added-after-rows.ts';
 import { findWrittenDatabases, UNKNOWN_DATABASE } from './find-written-databases.ts';
-import { type Constraint, ConstraintNames, withMysqlConstraints } from './rewrite-constraints.ts';
 import { accountName, type DefinerContext, Definers } from './rewrite-definers.ts';
-import { rewriteRoutineTypesAndEngines } from './rewrite-stored-programs.ts';
+import {
+  type Constraint,
+  ConstraintNames,
+  withMysqlConstraints,
+} from './rewrite-mariadb-and-myisam-constraints.ts';
+import { rewriteRoutineTypesAndEngines } from './rewrite-routine-types-and-engines.ts';
 import {
   type ReportChange,
   withInnoDb,

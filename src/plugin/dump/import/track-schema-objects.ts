@@ -9,7 +9,7 @@ import { type Statement, tableOf } from '../parse/classify-statements.ts';
 import { IDENTIFIER, type MaskedSql, NAME, pattern } from '../parse/search-outside-quotes.ts';
 import { EXISTS_ADVICE, NO_DATABASE_ADVICE } from './error-advice.ts';
 import { PROGRAM } from './find-written-databases.ts';
-import { programKind } from './rewrite-stored-programs.ts';
+import { programKind } from './rewrite-routine-types-and-engines.ts';
 
 export interface ServerObjects {
   /** The default collation of each database. The entry with an empty name is the server's default. */

@@ -8,7 +8,7 @@ import { quoteBytes } from '../../../mysql/sql/quote.ts';
 import type { SqlSession } from '../../client/sql-session.ts';
 import { ALTER_TABLE, columnsAt, type Statement, tableOf } from '../parse/classify-statements.ts';
 import { type MaskedSql, NAME, pattern } from '../parse/search-outside-quotes.ts';
-import { programKind } from './rewrite-stored-programs.ts';
+import { programKind } from './rewrite-routine-types-and-engines.ts';
 import { CHARACTER_OPTION } from './track-schema-objects.ts';
 
 export interface ServerError {

@@ -12,12 +12,13 @@ import {
 } from '../../../mysql/sql/lexer.ts';
 
 /**
- * A pattern for an identifier, or the user or host of an account. It applies to `MaskedSql.mask`, where quoted text
- * is all `_`.
+ * A pattern for an identifier, or the user or host of an account. It applies to `MaskedSql.mask`, where
+ * quoted text is all `_`.
  */
 export const NAME = '(?:`_*`|"_*"|\'_*\'|[\\w$]+)';
 /**
- * A pattern for a bare or quoted identifier in `MaskedSql.mask`. Unlike NAME, it excludes single-quoted strings.
+ * A pattern for a bare or quoted identifier in `MaskedSql.mask`. Unlike NAME, it excludes single-quoted
+ * strings.
  */
 export const IDENTIFIER = '(?:`_*`|"_*"|[\\w$]+)';
 
@@ -182,8 +183,8 @@ export class MaskedSql {
 }
 
 /**
- * A template tag that builds a case-insensitive regular expression for `MaskedSql`. A space matches any run of
- * white space.
+ * A template tag that builds a case-insensitive regular expression for `MaskedSql`. A space matches any run
+ * of white space.
  */
 export const pattern = (parts: TemplateStringsArray, ...values: readonly string[]): RegExp =>
   new RegExp(String.raw(parts, ...values).replaceAll(' ', '\\s+'), 'dgi');

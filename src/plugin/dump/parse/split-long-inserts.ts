@@ -1,6 +1,6 @@
 /**
- * Splits and measures the rows of a long INSERT. It scans the text directly, because computing `MaskedSql.mask`
- * would take many times the statement's size in memory.
+ * Splits and measures the rows of a long INSERT. It scans the text directly, because computing
+ * `MaskedSql.mask` would take many times the statement's size in memory.
  */
 
 import { isQuote } from '../../../mysql/sql/lexer.ts';

@@ -4,7 +4,7 @@
  */
 
 import type { Difference } from '../../../mysql/agent-protocol/follower-difference-type.ts';
-import type { Provider } from '../../../mysql/source/cloud-providers.ts';
+import type { Provider } from '../../../mysql/source/cloud-provider-accounts-and-schemas.ts';
 import type { GlobalVariables } from '../../../mysql/source/compare-settings.ts';
 import type { TableName } from '../../../mysql/sql/catalog.ts';
 import type { Grants } from './parse-show-grants.ts';

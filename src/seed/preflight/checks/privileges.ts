@@ -1,6 +1,6 @@
 /** Checks that the account of spec.follow can read all data and replicate. */
 
-import { excludedSchemasOf } from '../../../mysql/source/cloud-providers.ts';
+import { excludedSchemasOf } from '../../../mysql/source/cloud-provider-accounts-and-schemas.ts';
 import { shownName } from '../../../mysql/sql/quote.ts';
 import { type Check, type Finding, findingForNames, obstacle, warning } from './finding.ts';
 import { type SourceFacts, valueIn } from './input-types.ts';

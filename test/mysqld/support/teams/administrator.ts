@@ -1,7 +1,7 @@
 /** What the owner of the Mysql `db` does with it, its `standby` and its `restore`. All share one manifest. */
 import assert from 'node:assert/strict';
 import { conditionOf, type MysqlSpec } from '../../../../src/api/mysql.ts';
-import { ANNOTATION, API_VERSION, KIND } from '../../../../src/api/names.ts';
+import { ANNOTATION, API_VERSION, KIND } from '../../../../src/api/object-names-labels-and-ports.ts';
 import { textIn } from '../../../../src/api/secret-keys-and-values.ts';
 import { aNamespace } from '../../../support/databases.ts';
 import { eventually } from '../../../support/eventually.ts';

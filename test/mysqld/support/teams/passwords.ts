@@ -1,6 +1,6 @@
 /** Tries every password that a Secret has ever held, on its own server and on the copies. */
 import type { MysqlDatabase } from '../../../../src/api/database.ts';
-import { connectionSecretName } from '../../../../src/api/names.ts';
+import { connectionSecretName } from '../../../../src/api/object-names-labels-and-ports.ts';
 import { textIn } from '../../../../src/api/secret-keys-and-values.ts';
 import type { Platform } from './platform.ts';
 import { reasonOf, type Server, type Snapshot, type Violated } from './snapshot.ts';

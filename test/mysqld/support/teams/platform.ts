@@ -5,7 +5,7 @@ import type { Pod, Secret } from 'kubernetes-types/core/v1.d.ts';
 import type { Connection } from 'mysql2/promise';
 import { currentReadyCondition, type MysqlDatabase } from '../../../../src/api/database.ts';
 import type { Mysql } from '../../../../src/api/mysql.ts';
-import { API_VERSION, type MysqlRef } from '../../../../src/api/names.ts';
+import { API_VERSION, type MysqlRef } from '../../../../src/api/object-names-labels-and-ports.ts';
 import { textIn } from '../../../../src/api/secret-keys-and-values.ts';
 import type { ReconcileResult } from '../../../../src/controller/result.ts';
 import type { JsonObject } from '../../../../src/dev/fakes/kubernetes/index.ts';

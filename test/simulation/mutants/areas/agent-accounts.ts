@@ -2,12 +2,12 @@
 import type { Guard } from './guard.ts';
 
 const ROTATION = {
-  file: 'src/agent/tasks/accounts/password-rotation.ts',
-  killers: ['src/agent/tasks/accounts/password-rotation.test.ts'],
+  file: 'src/agent/tasks/accounts/rotate-system-account-passwords.ts',
+  killers: ['src/agent/tasks/accounts/rotate-system-account-passwords.test.ts'],
 };
 const PEERS = {
-  file: 'src/agent/tasks/legacy/align-peer-zones-and-settings.ts',
-  killers: ['src/agent/tasks/legacy/align-peer-zones-and-settings.test.ts'],
+  file: 'src/agent/tasks/legacy/sync-time-zones-and-function-trust.ts',
+  killers: ['src/agent/tasks/legacy/sync-time-zones-and-function-trust.test.ts'],
 };
 const EVENTS_TEST = 'src/agent/tasks/events/keep-scheduled-events-on-primary.test.ts';
 

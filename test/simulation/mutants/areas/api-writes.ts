@@ -135,7 +135,7 @@ export const apiWrites: readonly Guard[] = [
   {
     name: 'held-objects',
     against: 'every reconcile writes all objects, and each write is an event',
-    file: 'src/controller/desired/object-change.ts',
+    file: 'src/controller/desired/diff-live-and-desired-object.ts',
     find: 'if (live && isSubsetOf(object, live)) return undefined;',
     replace: '',
     killers: ['src/controller/desired/plan-changes.test.ts', 'src/controller/reconcile.test.ts'],

@@ -24,7 +24,7 @@ export const archive: readonly Guard[] = [
     against:
       'old volumes are back before anything was written since the archive began, and a restore mixes the two',
     file: 'src/backup/archiver/ship-segments.ts',
-    find: ": await newestTransactionInBinlog(have, sources, read, signal);",
+    find: ': await newestTransactionInBinlog(have, sources, read, signal);',
     replace: ': undefined;',
     killers: ['src/backup/archiver/run.test.ts'],
   },

@@ -30,7 +30,7 @@ export const copy: readonly Guard[] = [
     name: 'copy-json-doubles',
     against: 'a double in JSON becomes its neighbour',
     file: 'src/seed/copy/preserve-json-doubles.ts',
-    find: "exactDoubleSpelling(number, isNegative);",
+    find: 'exactDoubleSpelling(number, isNegative);',
     replace: 'number;',
     killers: ['src/seed/copy/encode-load-data-input.test.ts'],
   },

@@ -32,7 +32,7 @@ export const followers: readonly Guard[] = [
   {
     name: 'tenant-lock-unlogged',
     against: 'the lock of tenants is a transaction that the source lacks',
-    file: 'src/agent/adapters/legacy/lock-tenants.ts',
+    file: 'src/agent/adapters/legacy/lock-tenant-accounts-on-follower.ts',
     find: '  OWN_LOG_OFF,\n',
     replace: '',
     killers: ['test/mysqld/follow/follow-tenants.test.ts'],
@@ -41,7 +41,7 @@ export const followers: readonly Guard[] = [
   {
     name: 'tenant-lock-until-promotion',
     against: 'the agent locks the tenants of a promoted standby',
-    file: 'src/agent/adapters/legacy/lock-tenants.ts',
+    file: 'src/agent/adapters/legacy/lock-tenant-accounts-on-follower.ts',
     find: '`NOT GTID_SUBSET(',
     replace: '`-1 <> GTID_SUBSET(',
     killers: ['test/mysqld/follow/follow-tenants.test.ts'],
@@ -67,7 +67,7 @@ export const followers: readonly Guard[] = [
   {
     name: 'follower-join-held',
     against: 'a member joins beside several workers, and they deadlock',
-    file: 'src/controller/decide/non-disruptive-steps.ts',
+    file: 'src/controller/decide/steps-safe-in-any-state.ts',
     find: 'facts.follow?.holdsJoins',
     replace: 'false',
     killers: ['src/controller/features/follow/decide.test.ts'],

@@ -110,7 +110,7 @@ export const healing: readonly Guard[] = [
   {
     name: 'stuck-stays-out',
     against: 'failing joins keep pausing the writes',
-    file: 'src/controller/decide/non-disruptive-steps.ts',
+    file: 'src/controller/decide/steps-safe-in-any-state.ts',
     find: '!isStuckApplying(report) &&',
     replace: '',
     killers: RULE,
@@ -118,7 +118,7 @@ export const healing: readonly Guard[] = [
   {
     name: 'leavers-all-answer',
     against: 'a stale view counts although a silent peer may have another',
-    file: 'src/mysql/group/quorum.ts',
+    file: 'src/mysql/group/group-from-majority-view.ts',
     find: 'peers.every(',
     replace: 'peers.some(',
     killers: RULE,

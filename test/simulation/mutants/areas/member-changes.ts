@@ -5,35 +5,38 @@ export const memberChanges: readonly Guard[] = [
   {
     name: 'errant-kept-out',
     against: 'a member with transactions of its own joins',
-    file: 'src/controller/decide/non-disruptive-steps.ts',
+    file: 'src/controller/decide/steps-safe-in-any-state.ts',
     find: '!isErrant(view)',
     replace: 'true',
     killers: [
       'src/controller/decide/errant-transactions.test.ts',
-      'src/controller/decide/non-disruptive-steps.test.ts',
+      'src/controller/decide/steps-safe-in-any-state.test.ts',
     ],
   },
   {
     name: 'refused-rests',
     against:
       'a member that the group refuses every time is told to join for ever, and the function never sleeps',
-    file: 'src/controller/decide/non-disruptive-steps.ts',
-    find: "      !isInJoinBackoff(report) &&\n",
+    file: 'src/controller/decide/steps-safe-in-any-state.ts',
+    find: '      !isInJoinBackoff(report) &&\n',
     replace: '',
     killers: ['src/controller/decide/joining.test.ts'],
   },
   {
     name: 'listed-incarnation',
     against: 'a restarted member is told to join while the group still lists it from before',
-    file: 'src/controller/decide/non-disruptive-steps.ts',
+    file: 'src/controller/decide/steps-safe-in-any-state.ts',
     find: '      !view.listed &&\n',
     replace: '',
-    killers: ['src/controller/decide/non-disruptive-steps.test.ts', 'src/controller/decide/joining.test.ts'],
+    killers: [
+      'src/controller/decide/steps-safe-in-any-state.test.ts',
+      'src/controller/decide/joining.test.ts',
+    ],
   },
   {
     name: 'one-clone-at-a-time',
     against: 'a member is told to join by a clone while another one clones, and the donor refuses it',
-    file: 'src/controller/decide/non-disruptive-steps.ts',
+    file: 'src/controller/decide/steps-safe-in-any-state.ts',
     find: ' || isCloneUnderWay(facts)',
     replace: '',
     killers: ['src/controller/decide/clones.test.ts'],
@@ -89,7 +92,7 @@ export const memberChanges: readonly Guard[] = [
   {
     name: 'older-operator',
     against: 'an upgrade of the operator restarts every database',
-    file: 'src/api/statefulset-revisions.ts',
+    file: 'src/api/up-to-date-statefulset-revisions.ts',
     find: '[newest, ...alike]',
     replace: '[newest]',
     killers: ['src/controller/decide/rolling-out.test.ts'],
@@ -97,10 +100,10 @@ export const memberChanges: readonly Guard[] = [
   {
     name: 'refused-config',
     against: 'a serving member is restarted with settings that mysqld refuses',
-    file: 'src/controller/decide/await-config-change.ts',
+    file: 'src/controller/decide/await-config-validation.ts',
     find: '!facts.group || behind.length === 0',
     replace: 'true',
-    killers: ['src/controller/decide/await-config-change.test.ts'],
+    killers: ['src/controller/decide/await-config-validation.test.ts'],
   },
   {
     name: 'outdated-first',

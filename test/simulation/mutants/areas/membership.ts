@@ -2,16 +2,16 @@
 import type { Guard } from './guard.ts';
 
 const GROUP = [
-  'src/mysql/group/quorum.test.ts',
+  'src/mysql/group/group-from-majority-view.test.ts',
   'src/controller/facts/member-view.test.ts',
-  'src/controller/decide/non-disruptive-steps.test.ts',
+  'src/controller/decide/steps-safe-in-any-state.test.ts',
 ];
 
 export const membership: readonly Guard[] = [
   {
     name: 'majority',
     against: 'one member that believes in a group makes a primary',
-    file: 'src/mysql/group/quorum.ts',
+    file: 'src/mysql/group/group-from-majority-view.ts',
     find: '.filter((group) => group.reporters.length * 2 > group.peers.length)',
     replace: '',
     killers: GROUP,
@@ -19,7 +19,7 @@ export const membership: readonly Guard[] = [
   {
     name: 'sees-majority',
     against: 'members that have lost the others still count',
-    file: 'src/mysql/group/quorum.ts',
+    file: 'src/mysql/group/group-from-majority-view.ts',
     find: 'inSomeGroup(report) && seesMajority(report)',
     replace: 'inSomeGroup(report)',
     killers: GROUP,
@@ -35,10 +35,10 @@ export const membership: readonly Guard[] = [
   {
     name: 'blind-labels',
     against: 'the Services lose their members when nobody answers us',
-    file: 'src/controller/decide/non-disruptive-steps.ts',
+    file: 'src/controller/decide/steps-safe-in-any-state.ts',
     find: 'return view.report && !up ? NONE : undefined;',
     replace: 'return up ? undefined : NONE;',
-    killers: ['src/controller/decide/non-disruptive-steps.test.ts'],
+    killers: ['src/controller/decide/steps-safe-in-any-state.test.ts'],
   },
   {
     name: 'live-membership',

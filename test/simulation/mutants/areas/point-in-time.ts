@@ -124,7 +124,7 @@ export const pointInTime: readonly Guard[] = [
   {
     name: 'settings-changed-back',
     against: 'Protected is True although part of the log was written with other settings',
-    file: 'src/controller/features/backup/desired-backup-after-settings-change.ts',
+    file: 'src/controller/features/backup/desired-backup-on-replay-settings-change.ts',
     find: '!differs && !isLater',
     replace: '!differs',
     killers: ['src/controller/features/backup/facts-binlog-replay-settings.test.ts'],

@@ -34,8 +34,8 @@ export const pooler: readonly Guard[] = [
     name: 'pooler-row-count',
     against: "ROW_COUNT() is that of the pooler's own statement",
     file: 'src/pooler/forward-command.ts',
-    find: "if (gone) throw new Refused(diagnosticsLost(gone));",
-    replace: "if (gone) void diagnosticsLost(gone);",
+    find: 'if (gone) throw new Refused(diagnosticsLost(gone));',
+    replace: 'if (gone) void diagnosticsLost(gone);',
     killers: DIFFERENTIAL,
   },
   {

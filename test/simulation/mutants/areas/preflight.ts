@@ -7,7 +7,7 @@ export const preflight: readonly Guard[] = [
   {
     name: 'preflight-provider-sign',
     against: "a user's own account is left out of the copy for having a provider's name",
-    file: 'src/mysql/source/cloud-providers.ts',
+    file: 'src/mysql/source/cloud-provider-accounts-and-schemas.ts',
     find: '({ users, detection }) =>',
     replace: "({ users }, _, __, detection = 'TRUE') =>",
     killers: ['test/mysqld/follow/preflight.test.ts'],

@@ -64,7 +64,7 @@ export const requests: readonly Guard[] = [
   {
     name: 'request-recorded-first',
     against: 'an annotation is removed unrecorded, and holds when it returns',
-    file: 'src/controller/writes-after-actions.ts',
+    file: 'src/controller/status-and-other-final-writes.ts',
     find: 'failures.length > 0 ? []',
     replace: 'false ? []',
     killers: STAGE,

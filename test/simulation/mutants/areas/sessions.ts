@@ -3,9 +3,9 @@ import type { Guard } from './guard.ts';
 
 const RULE = {
   file: 'src/mysql/activity/session-grace-period.ts',
-  killers: ['src/mysql/activity/end-overdue-sessions.test.ts'],
+  killers: ['src/mysql/activity/kill-overdue-switchover-blockers.test.ts'],
 };
-const ENDING = { ...RULE, file: 'src/mysql/activity/end-overdue-sessions.ts' };
+const ENDING = { ...RULE, file: 'src/mysql/activity/kill-overdue-switchover-blockers.ts' };
 
 export const sessions: readonly Guard[] = [
   {

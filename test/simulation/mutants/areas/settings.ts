@@ -23,7 +23,7 @@ export const settings: readonly Guard[] = [
   {
     name: 'unlogged-keeps-blocked-primary',
     against: 'a waiting switchover goes ahead as soon as the primary is blocked',
-    file: 'src/controller/decide/not-writable.ts',
+    file: 'src/controller/decide/member-cannot-commit.ts',
     find: '  if (facts.settings.keepsPrimary) return undefined;\n',
     replace: '',
     killers,

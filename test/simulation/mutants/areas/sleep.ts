@@ -47,8 +47,8 @@ export const sleep: readonly Guard[] = [
   {
     name: 'wake-old-template',
     against: 'a bad image that was set during sleep hits all members at once',
-    file: 'src/controller/decide/non-disruptive-steps.ts',
-    find: "!isUpdatePostponedBySleep(facts, change) &&",
+    file: 'src/controller/decide/steps-safe-in-any-state.ts',
+    find: '!isUpdatePostponedBySleep(facts, change) &&',
     replace: "(change.kind !== 'Service' || !isUpdatePostponedBySleep(facts, change)) &&",
     killers: SLEEP,
   },

@@ -51,7 +51,7 @@ export const tenants: readonly Guard[] = [
   {
     name: 'tenant-by-spec',
     against: "the Mysql's spec drops a database that a tenant uses",
-    file: 'src/mysql/accounts/tenant-name-guard.ts',
+    file: 'src/mysql/accounts/prevent-takeover-of-tenant-names.ts',
     find: '!(drops && isAbandoned)',
     replace: '!drops',
     killers: REAL,
@@ -94,7 +94,7 @@ export const tenants: readonly Guard[] = [
   {
     name: 'tenant-admitted',
     against: "the Mysql's spec drops what an object asks for that has no account yet",
-    file: 'src/mysql/accounts/tenant-name-guard.ts',
+    file: 'src/mysql/accounts/prevent-takeover-of-tenant-names.ts',
     find: '!inUse.includes(ownerKey(kind, name))',
     replace: 'true',
     killers: REAL,
@@ -112,7 +112,7 @@ export const tenants: readonly Guard[] = [
   {
     name: 'spec-drops-at-upgrade',
     against: 'an entry that an earlier release has carried out drops again',
-    file: 'src/api/drop-requests.ts',
+    file: 'src/api/ensure-absent-requests.ts',
     find: 'status.observedVersions !== undefined',
     replace: 'true',
     killers: ['src/controller/users.test.ts'],
@@ -120,7 +120,7 @@ export const tenants: readonly Guard[] = [
   {
     name: 'spec-old-manifest',
     against: 'a Mysql that is created anew, restored or promoted drops a database',
-    file: 'src/api/drop-requests.ts',
+    file: 'src/api/ensure-absent-requests.ts',
     find: 'hasOwnData &&',
     replace: '',
     killers: ['src/controller/users.test.ts'],
@@ -137,7 +137,7 @@ export const tenants: readonly Guard[] = [
   {
     name: 'drop-on-read-only-restore',
     against: 'a restore that becomes writable carries out a drop that was meant for its source',
-    file: 'src/api/drop-requests.ts',
+    file: 'src/api/ensure-absent-requests.ts',
     find: '!isReadOnlyCopy &&',
     replace: '',
     killers: ['src/controller/users.test.ts'],
@@ -153,7 +153,7 @@ export const tenants: readonly Guard[] = [
   {
     name: 'definer-elsewhere',
     against: 'a definer loses a database that its trigger in another one writes to',
-    file: 'src/mysql/accounts/cross-database-references.ts',
+    file: 'src/mysql/accounts/definer-cross-database-references.ts',
     find: 'return found.flat();',
     replace: 'return [];',
     killers: GUARDS,
@@ -195,7 +195,7 @@ export const tenants: readonly Guard[] = [
   {
     name: 'spec-successor',
     against: 'a revert of a Mysql drops the next database of that name',
-    file: 'src/mysql/accounts/database-drops.ts',
+    file: 'src/mysql/accounts/drop-ensure-absent-databases.ts',
     find: ' && incarnation === 0',
     replace: '',
     killers: GUARDS,
@@ -204,7 +204,7 @@ export const tenants: readonly Guard[] = [
   {
     name: 'spec-confirmed-once',
     against: 'a confirmed entry is replayed on a third database',
-    file: 'src/mysql/accounts/database-drops.ts',
+    file: 'src/mysql/accounts/drop-ensure-absent-databases.ts',
     find: 'confirmDrop === (await this.#idOf(name))',
     replace: 'Boolean(confirmDrop)',
     killers: GUARDS,

@@ -8,8 +8,8 @@ export const unlogged: readonly Guard[] = [
     name: 'compared-first',
     against: 'a planned switchover takes unlogged rows away from clients',
     file: 'src/controller/decide/rules.ts',
-    find: '\n  holdingUntilCompared,',
-    replace: '',
+    find: '  holdingUntilCompared,\n  //',
+    replace: '  //',
     killers: RULE,
   },
   {
@@ -23,15 +23,15 @@ export const unlogged: readonly Guard[] = [
   {
     name: 'compared-after-sign',
     against: 'a comparison from before a load clears it',
-    file: 'src/controller/features/unlogged/facts-comparison.ts',
-    find: "mysql.metadata.uid,\n    evidenceVersion,",
+    file: 'src/controller/features/unlogged/facts-member-row-comparison.ts',
+    find: 'mysql.metadata.uid,\n    evidenceVersion,',
     replace: 'mysql.metadata.uid,',
     killers: RULE,
   },
   {
     name: 'compared-after-session',
     against: 'members are found equal while a session can still write to one of them',
-    file: 'src/controller/features/unlogged/facts-comparison.ts',
+    file: 'src/controller/features/unlogged/facts-member-row-comparison.ts',
     find: "evidenceVersion.state === 'open' || ",
     replace: '',
     killers: RULE,
@@ -39,7 +39,7 @@ export const unlogged: readonly Guard[] = [
   {
     name: 'unknown-is-not-equal',
     against: 'a table that was not compared counts as equal',
-    file: 'src/controller/features/unlogged/facts-comparison.ts',
+    file: 'src/controller/features/unlogged/facts-member-row-comparison.ts',
     find: 'if (verdict.unknown !== undefined)',
     replace: 'if (false)',
     killers: RULE,
@@ -87,9 +87,9 @@ export const unlogged: readonly Guard[] = [
   {
     name: 'backup-after-unlogged',
     against: 'no backup follows writes that the archive lacks',
-    file: 'src/controller/features/backup/desired-detect-outdated-backup.ts',
-    find: "\n  backupOutdatedBySetting,\n  backupOutdatedBySession,\n  ",
-    replace: "backupOutdatedBySetting, ",
+    file: 'src/controller/features/backup/desired-detect-unreplayable-changes.ts',
+    find: '\n  backupOutdatedBySetting,\n  backupOutdatedBySession,\n  ',
+    replace: 'backupOutdatedBySetting, ',
     killers: RECONCILE,
   },
   {

@@ -21,7 +21,7 @@ export const users: readonly Guard[] = [
   {
     name: 'password-first',
     against: 'an application reads a password that the server does not take yet',
-    file: 'src/controller/decide/non-disruptive-steps.ts',
+    file: 'src/controller/decide/steps-safe-in-any-state.ts',
     find: "users.areSet && !(fieldOf('users', user) in users.refused)",
     replace: "!(fieldOf('users', user) in users.refused)",
     killers: ['src/controller/users.test.ts'],

@@ -24,7 +24,7 @@ export const velero: readonly Guard[] = [
     name: 'displaced-claims',
     against: 'a group starts without the volumes that a restored StatefulSet has displaced',
     file: 'src/controller/decide/waiting-for-velero.ts',
-    find: "emptyVeleroClaims(facts) ?? ",
+    find: 'emptyVeleroClaims(facts) ?? ',
     replace: '',
     killers: ['src/controller/reconcile.velero.test.ts'],
     testPattern: 'before its claims',

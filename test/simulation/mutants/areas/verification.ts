@@ -109,7 +109,7 @@ export const verification: readonly Guard[] = [
   {
     name: 'lost-restore-waits',
     against: 'a second restore writes to a volume that a pod on a lost node may still have',
-    file: 'src/controller/decide/non-disruptive-steps.ts',
+    file: 'src/controller/decide/steps-safe-in-any-state.ts',
     find: "kind === 'backup' || kind === 'verify'",
     replace: 'kind',
     killers: ['src/controller/reconcile.lost-node.test.ts'],

@@ -5,10 +5,10 @@ export const writeBlockers: readonly Guard[] = [
   {
     name: 'blocked-needs-majority',
     against: 'a primary with a full volume is deleted although the others are no majority',
-    file: 'src/controller/decide/not-writable.ts',
+    file: 'src/controller/decide/member-cannot-commit.ts',
     find: 'others.length >= 2 && ',
     replace: '',
-    killers: ['src/controller/decide/not-writable.test.ts'],
+    killers: ['src/controller/decide/member-cannot-commit.test.ts'],
   },
   {
     name: 'blocked-then-lost',
@@ -16,7 +16,7 @@ export const writeBlockers: readonly Guard[] = [
     file: 'src/controller/report/conditions.ts',
     find: ' && !isGroupLost',
     replace: '',
-    killers: ['src/controller/decide/not-writable.test.ts'],
+    killers: ['src/controller/decide/member-cannot-commit.test.ts'],
   },
   {
     name: 'blocked-is-no-outage',
@@ -24,7 +24,7 @@ export const writeBlockers: readonly Guard[] = [
     file: 'src/controller/facts/outage-duration.ts',
     find: "!hasBlockedPrimary(conditionOf(status, 'Available')?.reason) &&",
     replace: '',
-    killers: ['src/controller/decide/not-writable.test.ts'],
+    killers: ['src/controller/decide/member-cannot-commit.test.ts'],
   },
   {
     name: 'blocker-outlives-agent',

@@ -2,7 +2,7 @@
  * Declares what a simulated agent can access in its pod: the server, the mounted files and the network. The
  * pod's state survives a restart of the agent, as the run directory of a real pod does.
  */
-import type { MysqlRef } from '../../../../api/names.ts';
+import type { MysqlRef } from '../../../../api/object-names-labels-and-ports.ts';
 import type { Api } from '../../kubernetes/index.ts';
 import type { GroupModel, Server } from '../../mysql/index.ts';
 

@@ -5,7 +5,7 @@
 
 import { ApiError, type RoutingApi } from '../../../../agent/tasks/patch-role-labels.ts';
 import type { RoleLabelsPort } from '../../../../agent/tasks/relabel-pods-on-election.ts';
-import { API_VERSION, agentName, KIND } from '../../../../api/names.ts';
+import { API_VERSION, agentName, KIND } from '../../../../api/object-names-labels-and-ports.ts';
 import { at, type JsonObject, objectsAt, StatusError, textAt, textsAt } from '../../kubernetes/index.ts';
 import type { AgentPod } from './agent-pod-interface.ts';
 import { connected, respondsLocally } from './member-status-session.ts';

@@ -1,0 +1,108 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { DOWN, SECONDARY, TaskRun } from '../../../../test/support/agent.ts';
+import { type RotationPort, SystemPasswordRotation } from './rotate-system-account-passwords.ts';
+
+/** Creates a member whose server has started with the Secret `a`. */
+function aMember() {
+  const member = {
+    secret: 'a',
+    start: { id: 1, hasSecret: true },
+    outcome: 'set' as 'set' | 'locked' | 'refused' | 'never',
+    attempts: [] as string[],
+    mount(secret: string) {
+      member.secret = secret;
+      member.start = { ...member.start, hasSecret: false };
+    },
+  };
+  const port: RotationPort = {
+    secret: () => member.secret,
+    lastStart: () => member.start,
+    async setAccounts() {
+      member.attempts.push(member.secret);
+      if (member.outcome === 'refused') throw new Error('ERROR 1819');
+      return member.outcome === 'never' ? new Promise(() => undefined) : member.outcome;
+    },
+  };
+  return Object.assign(member, {
+    run: new TaskRun((context) => new SystemPasswordRotation(context, port).task),
+  });
+}
+
+test('a changed Secret is applied once, and the operator is notified', async () => {
+  const { run, mount, attempts } = aMember();
+  await run.ticks(10, SECONDARY);
+  mount('b');
+  await run.ticks(60, SECONDARY);
+  assert.deepEqual([attempts, run.publisher.changeCount], [['b'], 1]);
+});
+
+test('a new agent sets no accounts that the server has already', async () => {
+  const { run, mount, attempts } = aMember();
+  await run.ticks(5, SECONDARY);
+  // The Secret is mounted again with the same passwords, as when another of its keys changes.
+  mount('a');
+  run.restart();
+  await run.ticks(5, SECONDARY);
+  mount('b');
+  await run.ticks(5, SECONDARY);
+  run.restart();
+  await run.ticks(30, SECONDARY);
+  assert.deepEqual(attempts, ['b']);
+});
+
+test('a Secret that changed while no agent ran is applied, also by the first agent of a pod', async () => {
+  for (const ticksBefore of [0, 5]) {
+    const { run, mount, attempts } = aMember();
+    await run.ticks(ticksBefore, SECONDARY);
+    mount('b');
+    run.restart();
+    await run.ticks(30, SECONDARY);
+    assert.deepEqual(attempts, ['b']);
+  }
+});
+
+test('a server that has started with the new Secret is left alone', async () => {
+  const member = aMember();
+  await member.run.ticks(5, SECONDARY);
+  member.mount('b');
+  await member.run.ticks(5, DOWN);
+  member.start = { id: 2, hasSecret: true };
+  await member.run.ticks(30, { ...SECONDARY, connection: 2 });
+  assert.deepEqual(member.attempts, []);
+});
+
+test('the former Secret is applied again after a rotation that was refused or cut short', async () => {
+  for (const outcome of ['refused', 'never'] as const) {
+    const member = aMember();
+    await member.run.ticks(5, SECONDARY);
+    member.outcome = outcome;
+    member.mount('b');
+    await member.run.ticks(5, SECONDARY);
+    member.outcome = 'set';
+    member.mount('a');
+    member.run.restart();
+    await member.run.ticks(30, SECONDARY);
+    assert.deepEqual(member.attempts, ['b', 'a']);
+  }
+});
+
+test('a refused Secret is tried less and less often, also after a start, and a corrected one at once', async () => {
+  const member = aMember();
+  member.outcome = 'refused';
+  member.mount('b');
+  await member.run.ticks(60, SECONDARY);
+  member.start = { id: 2, hasSecret: true };
+  await member.run.ticks(15, { ...SECONDARY, connection: 2 });
+  member.mount('c');
+  await member.run.ticks(5, { ...SECONDARY, connection: 2 });
+  assert.deepEqual([member.attempts.join(''), member.run.publisher.changeCount], ['bbbbc', 0]);
+});
+
+test('a rotation that waits for a backup is tried in each full tick', async () => {
+  const member = aMember();
+  member.outcome = 'locked';
+  member.mount('b');
+  await member.run.ticks(30, SECONDARY);
+  assert.deepEqual([member.attempts.length, member.run.logged], [6, []]);
+});

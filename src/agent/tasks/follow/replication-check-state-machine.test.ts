@@ -1,0 +1,70 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { OFFLINE, PRIMARY, SECONDARY } from '../../../../test/support/agent.ts';
+import { FollowerRun } from '../../../../test/support/follower.ts';
+import {
+  IDLE,
+  isCheckDue,
+  type TaskEvent,
+  type TaskState,
+  transition,
+} from './replication-check-state-machine.ts';
+
+const settings = new FollowerRun().port.settings();
+const STARTED = {
+  kind: 'checkStarted',
+  follower: 'first',
+  role: 'PRIMARY',
+  settings,
+  startedAt: 1_000,
+} as const;
+const FINISHED = { kind: 'checkFinished', intervalMs: 5_000 } as const;
+const PROMOTED = { kind: 'checksEnded', reason: 'promoted' } as const;
+const NOT_ONLINE = { kind: 'memberNotOnline' } as const;
+
+const after = (...events: TaskEvent<string>[]) => events.reduce<TaskState<string>>(transition, IDLE);
+const isDue = (state: TaskState<string>, status = PRIMARY, now = 2_000) =>
+  isCheckDue(state, { ...status, now }, () => settings);
+
+test('an idle task checks as soon as the member is ONLINE, in either role', () => {
+  assert.deepEqual([isDue(IDLE, OFFLINE), isDue(IDLE, SECONDARY), isDue(IDLE)], [false, true, true]);
+});
+
+test('the interval counts from the start of the latest check', () => {
+  const state = after(STARTED, FINISHED, { ...STARTED, startedAt: 6_000 }, FINISHED);
+  assert.deepEqual([isDue(state, PRIMARY, 10_999), isDue(state, PRIMARY, 11_000)], [false, true]);
+});
+
+test('new settings make a check due, unless the latest check has already read them', () => {
+  const started = { ...STARTED, settings: undefined };
+  assert.equal(isDue(after(started, FINISHED)), true);
+  assert.equal(isDue(after(started, { kind: 'settingsRead', settings }, FINISHED)), false);
+});
+
+test('a failed check discards the follower', () => {
+  assert.deepEqual(after(STARTED, { kind: 'checkFailed' }), IDLE);
+});
+
+test('after a promotion, a check is due only in a role other than the one in which the series began', () => {
+  const state = after(STARTED, FINISHED, { ...STARTED, role: 'SECONDARY' }, PROMOTED);
+  assert.deepEqual([isDue(state), isDue(state, SECONDARY)], [false, true]);
+});
+
+test('a demoted primary is checked again when it is re-elected', () => {
+  const state = after(STARTED, { kind: 'checksEnded', reason: 'secondary' });
+  assert.deepEqual([isDue(state, SECONDARY), isDue(state)], [false, true]);
+});
+
+test('checks that ended without settings resume with the settings, and not with a new role', () => {
+  const state = after(STARTED, { kind: 'checksEnded', reason: 'noSettings' });
+  assert.equal(
+    isCheckDue(state, { ...SECONDARY, now: 2_000 }, () => undefined),
+    false,
+  );
+  assert.equal(isDue(state), true);
+});
+
+test('leaving the group resets checks that have ended, but does not interrupt a series', () => {
+  assert.deepEqual(after(STARTED, PROMOTED, NOT_ONLINE), IDLE);
+  assert.equal(isDue(after(STARTED, FINISHED, NOT_ONLINE), OFFLINE, 6_000), true);
+});

@@ -1,0 +1,77 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { DOWN, SECONDARY, TaskRun } from '../../../../test/support/agent.ts';
+import { aligningPeers, type PeersPort } from './sync-time-zones-and-function-trust.ts';
+
+/** Creates a group whose other two members run an earlier release. */
+function aGroup() {
+  const peers = ['primary', 'secondary'].map((host) => ({ host, port: 3306, isPrimary: host === 'primary' }));
+  const group = {
+    peers,
+    trustsFunctions: true,
+    load: 'works' as 'works' | 'fails' | 'hangs',
+    acts: [] as string[],
+  };
+  const did = (act: string) => group.acts.includes(act);
+  const port: PeersPort = {
+    isSupported: () => true,
+    group: async () => group,
+    inspect: async ({ host }) => ({ trustsFunctions: did(`trust ${host}`), hasZones: did(`load ${host}`) }),
+    trustFunctions: async ({ host }) => void group.acts.push(`trust ${host}`),
+    async loadZones({ host }) {
+      if (group.load === 'fails') throw new Error('Lost connection');
+      if (group.load === 'hangs') await new Promise(() => undefined);
+      group.acts.push(`load ${host}`);
+      return true;
+    },
+    protect: async ({ host }) => void group.acts.push(`protect ${host}`),
+  };
+  return Object.assign(group, { run: new TaskRun((context) => aligningPeers(context, port)) });
+}
+
+test('peers get the setting and the zones once all are reachable, the primary last', async () => {
+  const { run, acts } = aGroup();
+  await run.ticks(10, { ...SECONDARY, unreachable: 1 });
+  assert.deepEqual(acts, []);
+  await run.ticks(10, SECONDARY);
+  assert.deepEqual(acts, ['trust secondary', 'load secondary', 'trust primary', 'load primary']);
+});
+
+test('a member that does not trust functions gives only the zones', async () => {
+  const group = aGroup();
+  group.trustsFunctions = false;
+  await group.run.ticks(10, SECONDARY);
+  assert.deepEqual(group.acts, ['load secondary', 'load primary']);
+});
+
+test('after a load that fails, the secondary is read-only again, and the primary waits for it', async () => {
+  const group = aGroup();
+  group.load = 'fails';
+  await group.run.ticks(1, SECONDARY);
+  assert.deepEqual(group.acts.splice(1), ['protect secondary']);
+  group.load = 'works';
+  await group.run.ticks(5, SECONDARY);
+  assert.deepEqual(group.acts.splice(1), ['load secondary', 'trust primary', 'load primary']);
+});
+
+test('a new agent makes the secondary of an interrupted load read-only, whatever the state of its own server', async () => {
+  for (const status of [DOWN, SECONDARY]) {
+    const group = aGroup();
+    group.load = 'hangs';
+    await group.run.ticks(1, SECONDARY);
+    group.run.restart();
+    await group.run.ticks(10, status);
+    assert.deepEqual(group.acts, ['trust secondary', 'protect secondary']);
+  }
+});
+
+test('the peer of an interrupted load is left alone once it is out of the group', async () => {
+  const group = aGroup();
+  group.load = 'hangs';
+  await group.run.ticks(1, SECONDARY);
+  group.run.restart();
+  group.peers.pop();
+  group.load = 'works';
+  await group.run.ticks(10, SECONDARY);
+  assert.deepEqual(group.acts, ['trust secondary', 'trust primary', 'load primary']);
+});

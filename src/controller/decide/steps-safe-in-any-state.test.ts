@@ -1,0 +1,245 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import type { Job } from 'kubernetes-types/batch/v1.d.ts';
+import {
+  aCluster,
+  type ClusterBuilder,
+  NOW,
+  secondsAgo,
+  settings,
+  steps,
+  uuidOf,
+  writes,
+} from '../../../test/support/cluster.ts';
+import { aRun } from '../../../test/support/jobs.ts';
+import type { Live } from '../../api/kubernetes-object.ts';
+import { ANNOTATION, LABEL } from '../../api/object-names-labels-and-ports.ts';
+import { factsOf } from '../facts/facts.ts';
+import { backupDueNow } from '../features/backup/desired-automatic-backup-triggers.ts';
+import type { Jobs } from '../observe/jobs.ts';
+import { decide } from './decide.ts';
+
+/** The labels that are written, by pod. */
+const relabelled = (cluster: ClusterBuilder) =>
+  Object.fromEntries(
+    cluster.decide().decision.actions.flatMap((action) => {
+      return action.do === 'relabel' ? [[action.target.name, action.labels]] : [];
+    }),
+  );
+const PRIMARY = { [LABEL.role]: 'primary', [LABEL.reads]: null };
+const SECONDARY = { [LABEL.role]: 'secondary', [LABEL.reads]: 'true' };
+const NONE = { [LABEL.role]: null, [LABEL.reads]: null };
+
+describe('the role labels of the pods', () => {
+  test('follow the view of the majority', () => {
+    const cluster = aCluster().online(0).inView('new', [1, 2], { primary: 1 });
+    assert.deepEqual(relabelled(cluster), { 'db-0': NONE, 'db-1': PRIMARY });
+  });
+
+  test('send writes to the primary and reads to the secondaries', () => {
+    const cluster = aCluster().inView('v', [0, 1, 2], { primary: 0 });
+    assert.deepEqual(relabelled(cluster), { 'db-0': PRIMARY, 'db-1': SECONDARY, 'db-2': SECONDARY });
+  });
+
+  test('send reads to the primary too when it is alone', () => {
+    const cluster = aCluster().online().inView('v', [0], { primary: 0 }).offline(1).offline(2);
+    assert.deepEqual(relabelled(cluster), {
+      'db-0': { ...PRIMARY, [LABEL.reads]: 'true' },
+      'db-1': NONE,
+      'db-2': NONE,
+    });
+  });
+
+  test('are removed from a member that the group sees UNREACHABLE', () => {
+    const cluster = aCluster()
+      .online()
+      .inView('v', [0, 1], { primary: 0, sees: { 2: 'UNREACHABLE' } })
+      .silent(2);
+    assert.deepEqual(relabelled(cluster), { 'db-2': NONE });
+  });
+
+  test('stay while the members do not answer us', () => {
+    // A fault between us and the members must not take the Service down.
+    const blind = aCluster().online().silent(0).silent(1).silent(2);
+    assert.deepEqual(relabelled(blind), {});
+    const survivor = blind.inView('v', [0], { primary: 0, sees: { 1: 'UNREACHABLE', 2: 'UNREACHABLE' } });
+    assert.deepEqual(relabelled(survivor), {});
+  });
+
+  test('are removed from a member that says it is in no group, when we know of no group', () => {
+    assert.deepEqual(relabelled(aCluster().online().offline(0).silent(1).silent(2)), { 'db-0': NONE });
+  });
+
+  test('come back when somebody removed them, in a write that names the exact pod', () => {
+    const cluster = aCluster()
+      .online()
+      .pod(0, { labels: {} })
+      .pod(1, { labels: { ...SECONDARY } });
+    const [action] = cluster.decide().decision.actions;
+    assert.deepEqual(action, {
+      do: 'relabel',
+      labels: PRIMARY,
+      target: { kind: 'Pod', namespace: 'shop', name: 'db-0', uid: 'pod-0-uid', resourceVersion: '5' },
+    });
+  });
+
+  test('are removed when somebody added them by hand', () => {
+    const cluster = aCluster()
+      .online()
+      .pod(0, { labels: { [LABEL.role]: 'primary', [LABEL.reads]: 'true' } })
+      .offline(2)
+      .pod(2, { labels: { [LABEL.role]: 'primary' } });
+    assert.deepEqual(relabelled(cluster.inView('v', [0, 1], { primary: 0 })), {
+      'db-0': PRIMARY,
+      'db-2': NONE,
+    });
+  });
+});
+
+describe('an owned object', () => {
+  test('is restored when it is missing or was edited, whatever state the group is in', () => {
+    for (const cluster of [aCluster().online(), aCluster().bootstrapped().silent(1)]) {
+      cluster.child('readService', () => undefined);
+      cluster.child('primaryService', (made) => ({
+        ...made,
+        spec: { ...made.spec, selector: { app: 'x' } },
+      }));
+      assert.deepEqual(writes(cluster.decide().decision), ['apply Service/db', 'apply Service/db-read']);
+    }
+  });
+});
+
+describe('a member outside the group', () => {
+  test('joins again after an ERROR', () => {
+    const cluster = aCluster().online().inView('v', [0, 1], { primary: 0 });
+    const { decision } = cluster.offline(2, '', { state: 'ERROR' }).decide();
+    assert.deepEqual(steps(decision), ['join db-2 to db-0, db-1']);
+  });
+
+  test('does not join while it is cloning, errant, being deleted or still listed', () => {
+    // A member does not join either while there is no group, or no member that can be its seed.
+    const beside = () => aCluster().online().inView('v', [0, 1], { primary: 0 });
+    for (const [what, cluster] of [
+      ['cloning', beside().offline(2, '', { cloning: true })],
+      ['errant', beside().offline(2, `${uuidOf(2)}:1`)],
+      ['on its way out', beside().offline(2).pod(2, { deleting: true })],
+      ['still listed', aCluster().online().offline(2)],
+      ['no group', aCluster().bootstrapped().offline(0).offline(1).silent(2)],
+      [
+        'no seed',
+        aCluster()
+          .inView('v', [0, 1], { sees: { 0: 'RECOVERING', 1: 'RECOVERING' } })
+          .offline(2),
+      ],
+    ] as const) {
+      assert.deepEqual(steps(cluster.decide().decision), [], what);
+    }
+  });
+});
+
+describe('an annotation that has done its work', () => {
+  test('is removed, so that it cannot act twice', () => {
+    const annotations = { [ANNOTATION.rebuild]: 'db-2', [ANNOTATION.acceptDataLoss]: 'db-1', other: 'stays' };
+    const done = aCluster().online().annotated(annotations);
+    const { decision } = done.decide();
+    const states = decision.requests?.present.map(({ state }) => state);
+    assert.deepEqual([states, decision.transitional], [['Done', 'Done'], true]);
+    assert.deepEqual(
+      steps(done.status({ primary: 'db-0', nodes: ['db-0', 'db-1', 'db-2'] }).decide().decision),
+      [`remove ${ANNOTATION.acceptDataLoss} of db, remove ${ANNOTATION.rebuild} of db`],
+    );
+    const paused = aCluster({ paused: true }).online().annotated(annotations).decide().decision;
+    assert.deepEqual([paused.actions, paused.transitional], [[], false], 'a paused cluster is left as it is');
+    const waiting = aCluster().bootstrapped().silent(0).annotated(annotations);
+    assert.deepEqual(steps(waiting.decide().decision), []);
+  });
+});
+
+describe('the pod of a backup', () => {
+  test('is deleted with its scratch volume, but not before the status tells what it has done', () => {
+    const pods = [aRun({ job: 'backup', ended: 60, outcome: { backup, first: secondsAgo(60) } })];
+    const deleted = (seenUntil: string) => {
+      const observed = aCluster({ backup: { store: { bucket: 'b' } } })
+        .online()
+        .jobs({ pods })
+        .observed();
+      const { mysql } = observed;
+      const reported = { ...mysql, status: { ...mysql.status, backup: { seenUntil } } };
+      return decide(factsOf({ ...observed, mysql: reported }), settings).actions.filter(
+        (one) => one.do === 'delete',
+      );
+    };
+    assert.equal(deleted(secondsAgo(61)).length, 0);
+    assert.equal(deleted(secondsAgo(60)).length, 1);
+  });
+  test('stays after a failure, for its log, until a later run succeeds', () => {
+    const outcome = { failed: { reason: 'BackupFailed', message: 'no' } } as const;
+    const pods = [60, 50].map((ended) => aRun({ job: 'backup', ended, outcome }));
+    const observed = aCluster({ backup: { store: { bucket: 'b' } } })
+      .online()
+      .jobs({ pods })
+      .observed();
+    const deleted = (reported: object) => {
+      const { mysql } = observed;
+      const status = { ...mysql.status, backup: { seenUntil: secondsAgo(50), ...reported } };
+      return decide(factsOf({ ...observed, mysql: { ...mysql, status } }), settings)
+        .actions.flatMap((one) => (one.do === 'delete' ? [one.target.name] : []))
+        .sort();
+    };
+    assert.deepEqual(deleted({}), ['db-backup-60']);
+    const later = { lastSuccessfulBackup: { ...backup, time: secondsAgo(40) } };
+    assert.deepEqual(deleted(later), ['db-backup-50', 'db-backup-60']);
+  });
+  const backup = { name: 'a', time: secondsAgo(90), bytes: 1, seconds: 1 };
+});
+
+describe('a backup that cannot wait for the schedule', () => {
+  const store = { bucket: 'backups' };
+  const { mysql, children } = aCluster({ backup: { store } }).online().observed();
+  const name = backupDueNow(mysql, children.backupJob, undefined, NOW)?.name ?? '';
+  const due = (jobs: Partial<Jobs> = {}, job?: Live<Job>, seconds = 5) => {
+    const since = Date.parse(secondsAgo(seconds));
+    return aCluster({ backup: { store } }).online().jobs(jobs).dueBackup({ name, since, job });
+  };
+  const made = (cluster: ClusterBuilder) => writes(cluster.decide().decision);
+  const ended = aRun({
+    job: 'backup',
+    ended: 5,
+    outcome: { failed: { reason: 'BackupFailed', message: '' } },
+  });
+
+  test('is made once, by a Job that goes with the Mysql', () => {
+    assert.deepEqual(made(due()), [`create Job/${name}`]);
+    assert.deepEqual(made(due({}, { metadata: ended.metadata })), []);
+  });
+
+  test('lets new members join first, but does not wait for one that never comes', () => {
+    assert.deepEqual(made(due().offline(2)), ['relabel db-2']);
+    assert.deepEqual(made(due({}, undefined, 300).offline(2)), ['relabel db-2', `create Job/${name}`]);
+  });
+
+  test('waits for a backup that is under way', () => {
+    const running = { ...ended, status: { phase: 'Running' } };
+    assert.deepEqual(made(due({ pods: [running] })), []);
+    assert.deepEqual(made(due({ pods: [ended] })), [`create Job/${name}`]);
+  });
+
+  test('is made up for when one was missed, as while the cluster was hibernated', () => {
+    const schedule = '0 3 * * *';
+    const from = (hours: number) => {
+      const good = { name: '20260102T030100Z-ab12', time: secondsAgo(hours * 3_600), bytes: 1, seconds: 1 };
+      const { mysql, children } = aCluster({ backup: { store, schedule } }).online().observed();
+      return backupDueNow(mysql, children.backupJob, good, NOW);
+    };
+    assert.equal(from(1), undefined);
+    assert.ok(from(72));
+    assert.notEqual(from(72)?.name, from(48)?.name);
+  });
+
+  test('is not made when one has succeeded since', () => {
+    const name = '20260102T030100Z-ab12';
+    const backup = { name, time: secondsAgo(60), bytes: 1, seconds: 1 };
+    const good = aRun({ job: 'backup', ended: 5, outcome: { backup, first: backup.time } });
+    assert.deepEqual(made(due({ pods: [good] })), []);
+  });
+});

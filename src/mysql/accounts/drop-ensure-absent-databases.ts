@@ -1,0 +1,121 @@
+/** Carries out or refuses the drops that spec.databases requests with `ensure: absent`. */
+import { fieldOf } from '../../api/spec-users.ts';
+import type { Grant, SetUsersResult, WantedDatabase, WantedUsers } from '../members-interface.ts';
+import type { MemberSession } from '../sql/member-session.ts';
+import { DatabaseLocked, dropDatabase, hasDatabase } from './database-ddl.ts';
+import { dropIdOf, readIncarnations, writeIncarnation } from './database-incarnations.ts';
+import type { TenantNameGuard } from './prevent-takeover-of-tenant-names.ts';
+
+const POSSIBLY_OLD_REQUEST =
+  'it is not dropped, because this entry was tried before or may be meant for an earlier database of that name, as after a rollback. To keep the database, remove ensure: absent';
+
+const databaseIn = (field: string): string | undefined => /^spec\.databases\[(.+)]$/.exec(field)?.[1];
+
+export class DatabaseDrops {
+  readonly #session: MemberSession;
+  readonly #wanted: WantedUsers;
+  readonly #guard: TenantNameGuard;
+  readonly #kept = new Set<string>();
+  #incarnations: Map<string, number> | undefined;
+
+  /**
+   * `guard` runs a change unless the database belongs to a tenant. If MySQL rejects the change permanently,
+   * `guard` must return the error message instead of throwing, so that it is reported as the reason for the
+   * refusal.
+   */
+  constructor(session: MemberSession, wanted: WantedUsers, guard: TenantNameGuard) {
+    this.#session = session;
+    this.#wanted = wanted;
+    this.#guard = guard;
+  }
+
+  /**
+   * Records that the databases named in earlier drop requests count as dropped once, by raising their drop
+   * counter (incarnation) to at least 1. Dropping a database of the same name again then needs `confirmDrop`.
+   *
+   * Legacy (data of 7254da1): That release remembers a database drop only while its entry is in the spec, so
+   * its drops are copied to the incarnations table.
+   */
+  async recordEarlierDrops(before: SetUsersResult | undefined): Promise<undefined> {
+    for (const field of [...Object.keys(before?.drops ?? {}), ...(this.#wanted.oldDrops ?? [])]) {
+      const name = databaseIn(field);
+      if (!name) continue;
+      // The drop may have been refused because the database belongs to a tenant. The guard then skips the
+      // update, so that the tenant's database does not count as dropped before.
+      if (before?.refused?.[field]) await this.#guard('database', name, false, () => this.#raise(name, 1));
+      else await this.#raise(name, 1);
+    }
+  }
+
+  /**
+   * Handles one drop request. Returns the reason if the drop is refused, and throws DatabaseLocked if a lock
+   * prevents it. `isFresh` is true if an edit added the request and it has not been handled on this server
+   * yet.
+   */
+  async handleRequest(database: WantedDatabase, isFresh: boolean): Promise<string | undefined> {
+    const { name, confirmDrop } = database;
+    const incarnation = await this.#incarnationOf(name);
+    const isConfirmed = confirmDrop === (await this.#idOf(name));
+    const isFirst = isFresh && incarnation === 0 && !confirmDrop;
+    const exists = await hasDatabase(this.#session, name);
+    if (!exists && !isFresh && !isConfirmed) return this.#raise(name, 1);
+    const why = await this.#guard('database', name, true, async () => {
+      if (exists && (isFirst || isConfirmed)) return this.#drop(name, incarnation);
+      // Record the name as dropped once, so that any later drop needs `confirmDrop`. The record may be
+      // missing because the data was restored from a backup taken before the first drop.
+      await this.#raise(name, 1);
+      return exists ? POSSIBLY_OLD_REQUEST : undefined;
+    });
+    // Raise the drop counter, which invalidates this `confirmDrop` value, even if the drop was refused.
+    // Otherwise an unrelated edit of the spec would carry out the drop later.
+    if (isConfirmed) await this.#raise(name, incarnation + 1);
+    const field = `${fieldOf('databases', database)}.confirmDrop`;
+    if (why === POSSIBLY_OLD_REQUEST) this.#kept.add(name);
+    const lead = why === POSSIBLY_OLD_REQUEST ? 'To drop it' : 'Once that is resolved, to drop it';
+    return (
+      why && `${why.replace(/\.$/, '')}. ${lead} with all its data, set ${field} to ${await this.#idOf(name)}`
+    );
+  }
+
+  /**
+   * Returns a database to which one of the grants applies, and whose drop was refused because the request may
+   * come from an old manifest. Returns undefined if there is none.
+   */
+  keptAmong(grants: readonly Grant[] = []): string | undefined {
+    return [...this.#kept].find((name) => grants.some(({ on }) => on.startsWith(`${name}.`)));
+  }
+
+  /**
+   * Drops the database. The drop counter of its name (incarnation) is raised first, so that the drop is
+   * recorded even if this process dies while the statement runs.
+   */
+  async #drop(name: string, incarnation: number): Promise<undefined> {
+    try {
+      await dropDatabase(this.#session, name, () => this.#raise(name, incarnation + 1));
+    } catch (error) {
+      // Nothing was dropped, so reset the drop counter. Otherwise the retry would be refused as a second
+      // drop.
+      if (error instanceof DatabaseLocked) await this.#set(name, incarnation);
+      throw error;
+    }
+  }
+
+  async #incarnationOf(name: string): Promise<number> {
+    this.#incarnations ??= await readIncarnations(this.#session);
+    return this.#incarnations.get(name.toLowerCase()) ?? 0;
+  }
+
+  async #idOf(name: string): Promise<string> {
+    return dropIdOf([this.#wanted.mysql ?? ''], name, await this.#incarnationOf(name));
+  }
+
+  async #raise(name: string, atLeast: number): Promise<undefined> {
+    await this.#set(name, Math.max(atLeast, await this.#incarnationOf(name)));
+  }
+
+  async #set(name: string, incarnation: number): Promise<void> {
+    if (incarnation === (await this.#incarnationOf(name))) return;
+    await writeIncarnation(this.#session, name, incarnation);
+    this.#incarnations?.set(name.toLowerCase(), incarnation);
+  }
+}
