@@ -121,7 +121,7 @@ export const ANNOTATION = {
   tokenRenewed: 'mysql.example.com/token-renewed',
   /**
    * On a pod whose agent was replaced in place: the new image and the time of the change (see
-   * requested-agent-image.ts).
+   * agent-image-annotations.ts).
    */
   agentReplaced: 'mysql.example.com/agent-replaced',
   /**

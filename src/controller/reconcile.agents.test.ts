@@ -4,9 +4,9 @@ import { doubtOf } from '../../test/support/doubt.ts';
 import { deleteObject } from '../../test/support/hands.ts';
 import { aProtectedStage, condition, STORE, until, write } from '../../test/support/protected.ts';
 import { aConvergedStage, aStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
+import { agentStatusOf } from '../api/agent-image-annotations.ts';
 import { agentContainerOf } from '../api/find-agent-container.ts';
 import { ANNOTATION } from '../api/object-names-labels-and-ports.ts';
-import { agentStatusOf } from '../api/requested-agent-image.ts';
 import { endpointsOf } from '../dev/fakes/kubernetes/index.ts';
 import type { Texts } from '../mysql/agent-protocol/agent-published-values.ts';
 

@@ -7,8 +7,8 @@
 import type { BackupJobContext } from '../backup/job/context-and-shared-paths.ts';
 import { Catalogue } from '../backup/repository/backup-catalogue.ts';
 import { BinlogCatalogue } from '../backup/repository/binlog-catalogue.ts';
+import { gtidsAfterSegment } from '../backup/repository/index-of-one-segment.ts';
 import { mapConcurrently } from '../backup/repository/map-concurrently.ts';
-import { gtidsAfterSegment } from '../backup/repository/segment-index.ts';
 import { StoreError } from '../backup/store/store.ts';
 import { Permanent } from '../errors.ts';
 import { promotionsIn } from '../mysql/group/follower-group-uuids.ts';

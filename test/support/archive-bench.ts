@@ -12,7 +12,7 @@ import { Catalogue } from '../../src/backup/repository/backup-catalogue.ts';
 import { newName } from '../../src/backup/repository/backup-object-names.ts';
 import { decodeChunk } from '../../src/backup/repository/chunk-encoding.ts';
 import type { Key } from '../../src/backup/repository/encryption.ts';
-import type { Segment } from '../../src/backup/repository/segment-index.ts';
+import type { Segment } from '../../src/backup/repository/index-of-one-segment.ts';
 import { EVERYTHING } from '../../src/backup/restore/cutoff.ts';
 import { chainFrom } from '../../src/backup/restore/segment-chain.ts';
 import { simulatedBinlogOf } from '../../src/dev/fakes/archiver-binlog-source.ts';

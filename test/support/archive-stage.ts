@@ -4,7 +4,7 @@ import type { MysqlSpec } from '../../src/api/mysql.ts';
 import { ANNOTATION, backupName, refKey } from '../../src/api/object-names-labels-and-ports.ts';
 import { type ArchiverPorts, archive } from '../../src/backup/archiver/run.ts';
 import { BinlogCatalogue } from '../../src/backup/repository/binlog-catalogue.ts';
-import type { Segment } from '../../src/backup/repository/segment-index.ts';
+import type { Segment } from '../../src/backup/repository/index-of-one-segment.ts';
 import { type ArchiverStatus, parseArchiverStatus } from '../../src/backup/status/archiver-status.ts';
 import { storeFrom } from '../../src/backup/store/from-env.ts';
 import type { Store } from '../../src/backup/store/store.ts';

@@ -4,7 +4,7 @@ import type { BackupJobContext } from '../../src/backup/job/context-and-shared-p
 import { BinlogCatalogue } from '../../src/backup/repository/binlog-catalogue.ts';
 import { encodeChunk, SizeAndHashMeter } from '../../src/backup/repository/chunk-encoding.ts';
 import type { Key } from '../../src/backup/repository/encryption.ts';
-import type { Segment } from '../../src/backup/repository/segment-index.ts';
+import type { Segment } from '../../src/backup/repository/index-of-one-segment.ts';
 
 export const TIMELINE = '0193a2b4-7c00-7000-8000-000000000001';
 

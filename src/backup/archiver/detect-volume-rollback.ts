@@ -10,7 +10,7 @@ import { hasViewChange } from '../../mysql/binlog/event-format.ts';
 import { Purged } from '../../mysql/binlog/stream-from-member.ts';
 import { compareVersions } from '../../mysql/dialect-for-version.ts';
 import { contains, type GtidSet, parseGtidSet, subtract } from '../../mysql/gtid.ts';
-import { gtidsAfterSegment, type Segment } from '../repository/segment-index.ts';
+import { gtidsAfterSegment, type Segment } from '../repository/index-of-one-segment.ts';
 import type { BinlogStream, ReadLog } from './binlog-reader-interface.ts';
 import type { BinlogSources } from './choose-source-members.ts';
 

@@ -10,7 +10,7 @@ import { contains, type GtidSet, parseGtidSet } from '../../mysql/gtid.ts';
 import type { Catalogue } from '../repository/backup-catalogue.ts';
 import type { BinlogCatalogue } from '../repository/binlog-catalogue.ts';
 import { segmentStartTimeMs } from '../repository/binlog-object-names.ts';
-import { gtidsAfterSegment, type Segment } from '../repository/segment-index.ts';
+import { gtidsAfterSegment, type Segment } from '../repository/index-of-one-segment.ts';
 import type { ReadLog } from './binlog-reader-interface.ts';
 import type { BinlogSources } from './choose-source-members.ts';
 import { wasRolledBack } from './detect-volume-rollback.ts';

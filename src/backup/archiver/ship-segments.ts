@@ -8,7 +8,7 @@ import { contains, formatGtidSet, union } from '../../mysql/gtid.ts';
 import { newSegmentName } from '../repository/binlog-object-names.ts';
 import { encodeChunk, SizeAndHashMeter } from '../repository/chunk-encoding.ts';
 import type { Key } from '../repository/encryption.ts';
-import type { Segment } from '../repository/segment-index.ts';
+import type { Segment } from '../repository/index-of-one-segment.ts';
 import type { Store } from '../store/store.ts';
 import type { BinlogStream } from './binlog-reader-interface.ts';
 import type { BinlogSource } from './choose-source-members.ts';

@@ -5,7 +5,7 @@ import { type FakeStore, serveStore } from '../../dev/fakes/store/index.ts';
 import { storeFrom } from '../store/from-env.ts';
 import { BinlogCatalogue } from './binlog-catalogue.ts';
 import { newSegmentName, segmentNamePrefixAt } from './binlog-object-names.ts';
-import type { Segment } from './segment-index.ts';
+import type { Segment } from './index-of-one-segment.ts';
 
 const { signal } = new AbortController();
 const NOW = new Date('2026-12-18T12:00:00Z');

@@ -3,8 +3,8 @@ import type { MysqlRef } from '../../api/object-names-labels-and-ports.ts';
 import { type Store, type StoredObject, StoreError } from '../store/store.ts';
 import { INDEX, logFolderOf, segmentNamePrefixAt } from './binlog-object-names.ts';
 import { readDocument } from './download-json-document.ts';
+import { formatIndex, parseIndex, type Segment } from './index-of-one-segment.ts';
 import { mapConcurrently } from './map-concurrently.ts';
-import { formatIndex, parseIndex, type Segment } from './segment-index.ts';
 
 /**
  * The number of concurrent requests when reading indexes or deleting segments. There may be thousands: one

@@ -4,7 +4,7 @@ import { microsOf } from '../../api/timestamp.ts';
 import type { Transaction } from '../../mysql/binlog/gtid-event.ts';
 import { GtidSetBuilder } from '../../mysql/binlog/gtid-set-builder.ts';
 import { contains, type GtidSet, has, parseGtidSet } from '../../mysql/gtid.ts';
-import type { Segment } from '../repository/segment-index.ts';
+import type { Segment } from '../repository/index-of-one-segment.ts';
 
 export type Cutoff =
   /** The last commit time to restore, in microseconds since 1970. Infinity restores everything. */

@@ -6,8 +6,8 @@ import { timelineOf } from '../../mysql/group/timeline-marker-gtids.ts';
 import { contains, type GtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
 import type { BackupJobContext } from '../job/context-and-shared-paths.ts';
 import { type BackupRun, Catalogue } from '../repository/backup-catalogue.ts';
+import type { Segment } from '../repository/index-of-one-segment.ts';
 import type { Manifest } from '../repository/manifest.ts';
-import type { Segment } from '../repository/segment-index.ts';
 import { ArchiveReader } from './binlog-archive-reader.ts';
 import { type Cutoff, EVERYTHING, isGtidInSet, type Selection } from './cutoff.ts';
 import {

@@ -19,7 +19,7 @@ import { readChecksums, writeChecksums } from '../job/live-table-checksums-file.
 import { BinlogCatalogue } from '../repository/binlog-catalogue.ts';
 import { newSegmentName } from '../repository/binlog-object-names.ts';
 import { keyFrom } from '../repository/encryption.ts';
-import type { Segment } from '../repository/segment-index.ts';
+import type { Segment } from '../repository/index-of-one-segment.ts';
 import { fetchBackup } from './fetch.ts';
 import { planForChecksums } from './plan-restore-for-row-comparison.ts';
 

@@ -9,7 +9,7 @@ import { aSegment } from '../../../test/support/log-segment.ts';
 import fc from '../../../test/support/property.ts';
 import { microTimestamp } from '../../api/timestamp.ts';
 import { contains, formatGtidSet, type GtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
-import type { Segment } from '../repository/segment-index.ts';
+import type { Segment } from '../repository/index-of-one-segment.ts';
 import { type Cutoff, Selection } from './cutoff.ts';
 import { type Chain, chainFrom } from './segment-chain.ts';
 

@@ -6,8 +6,8 @@
 
 import { microsOf } from '../../api/timestamp.ts';
 import { contains, type GtidSet, parseGtidSet, sameGtids, subtract, union } from '../../mysql/gtid.ts';
+import type { Segment } from '../repository/index-of-one-segment.ts';
 import type { Manifest } from '../repository/manifest.ts';
-import type { Segment } from '../repository/segment-index.ts';
 import { type Cutoff, isGtidInSet, mayBackupExceedCutoff, reachesPastCutoff } from './cutoff.ts';
 
 export interface Chain {

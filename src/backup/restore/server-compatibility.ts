@@ -2,8 +2,8 @@
 
 import { canOpenDataVersion, stepsBetween } from '../../mysql/upgrade-paths.ts';
 import { factOf, initOnlyVariablesIn, type ServerFacts } from '../job/parse-server-facts-file.ts';
+import type { Segment } from '../repository/index-of-one-segment.ts';
 import type { Manifest } from '../repository/manifest.ts';
-import type { Segment } from '../repository/segment-index.ts';
 
 /** Returns why the server that `server` describes cannot open the backup, or undefined if it can. */
 export function obstacleToOpening(

@@ -24,7 +24,7 @@ export async function writeReplaySettings(
   const options: string[] = [];
   const statements = ['DO 0;'];
   for (const [name, value] of Object.entries(settings.variables)) {
-    // Accept only known variables. Others may write to the bucket, and must not be able to set arbitrary
+    // Accept only known variables. A client that can write to the bucket must not be able to set arbitrary
     // server options.
     const variable = REPLAY_VARIABLES.get(name);
     if (!variable) continue;

@@ -149,7 +149,7 @@ export function rebuildRequestRemovedEvent(facts: Facts): EventToRecord {
 
 /**
  * Returns status sentences on members that are not being rebuilt despite a request or a failing applier. Each
- * gives the reason and what the user can do.
+ * gives the reason, and some say what the user can do.
  */
 export function rebuildWarnings(facts: Facts, { rebuilt }: Conclusion): readonly string[] {
   const { staying, rebuildRequest } = facts;

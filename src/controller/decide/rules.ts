@@ -131,7 +131,8 @@ export const rules: readonly Rule[] = [
 
   // --- The group has no majority.
 
-  // Wait for the missing members of a group without a majority. If all respond, stop that group.
+  // Wait for the missing members of a group without a majority. If all respond and it does not re-form, stop
+  // that group.
   quorumLost,
   // Restart the servers that hang while leaving or joining a group that is gone.
   restartingHung,

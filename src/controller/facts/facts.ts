@@ -172,7 +172,8 @@ export interface Facts {
   /** The name of the member that the user wants rebuilt by a clone. */
   readonly rebuildRequest: string | undefined;
   /**
-   * The names in the annotation by which the user accepts data loss, or undefined without that annotation.
+   * The entries of the accept-data-loss annotation, such as the members whose writes may be lost. It is
+   * undefined without that annotation.
    */
   readonly acceptance: readonly string[] | undefined;
   /** The members whose transactions the user allows to be lost, now or at the last bootstrap. */

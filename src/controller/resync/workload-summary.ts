@@ -7,11 +7,11 @@
 
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
+import { agentImageOn } from '../../api/agent-image-annotations.ts';
 import { controllerOf, type Live } from '../../api/kubernetes-object.ts';
 import { LABEL, parsePodName, refKey, refOf } from '../../api/object-names-labels-and-ports.ts';
 import { isReady } from '../../api/pod-readiness.ts';
 import { finishedAtMs, terminationDeadlineMs } from '../../api/pod-termination-times.ts';
-import { agentImageOn } from '../../api/requested-agent-image.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import { upToDateRevisions } from '../../api/up-to-date-statefulset-revisions.ts';
 

@@ -61,8 +61,8 @@ const variablesOf = (version: string): readonly string[] =>
   compareVersions(version, '8.0.26') >= 0 ? VARIABLES : VARIABLES.map(oldName);
 
 /**
- * Returns a query for one row of checksums, which change when a variable or a replication filter that
- * `readSettings` reads changes.
+ * Returns a query for one row of checksums, which change when a variable that `readSettings` reads changes,
+ * or the rule of a replication filter. They do not cover the kind of a filter.
  */
 export function settingsDigestQuery(version: string): string {
   const running = variablesOf(version).map((name) => `@@global.${name}`);

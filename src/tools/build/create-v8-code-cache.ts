@@ -35,7 +35,8 @@ export async function createV8CodeCache(node: string, folder: string, name: Func
     PASS_DEADLINE_MS: '60000',
     K_SINK: `http://127.0.0.1:${sink}/`,
     NUDGE_URL: `http://127.0.0.1:${sink}/`,
-    // Without an operator image, a new Mysql gets no pods, and the MySQL driver would never be loaded.
+    // Without an operator image, a new Mysql gets no pods, and the MySQL driver would be missing from the
+    // code cache.
     OPERATOR_IMAGE: 'mysql-operator',
     ...api.env,
     WRITE_CODE_CACHE: 'yes',

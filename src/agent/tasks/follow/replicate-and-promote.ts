@@ -255,8 +255,8 @@ export class Follower {
 }
 
 /**
- * True if the source's transactions no longer match the follower's, because it was restored or is not the
- * server that was copied.
+ * True if the source's transactions no longer match the follower's, because the source was restored or is not
+ * the server that was copied.
  */
 const hasDiverged = (report: FollowerChannelStatus | undefined): boolean =>
   report?.state === 'ahead' || report?.state === 'timeline';

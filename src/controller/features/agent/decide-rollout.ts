@@ -3,9 +3,10 @@
  * server restarts, so this rollout has no state of its own and runs alongside the state that the rules
  * choose.
  */
+
+import { type AgentReplacement, agentStatusOf } from '../../../api/agent-image-annotations.ts';
 import { agentContainerOf } from '../../../api/find-agent-container.ts';
 import { ANNOTATION } from '../../../api/object-names-labels-and-ports.ts';
-import { type AgentReplacement, agentStatusOf } from '../../../api/requested-agent-image.ts';
 import { timestamp } from '../../../api/timestamp.ts';
 import { identityOf } from '../../../kubernetes/client-interface.ts';
 import type { Action } from '../../actions/action.ts';

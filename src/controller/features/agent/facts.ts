@@ -3,14 +3,14 @@
  * its MySQL server.
  */
 import type { ContainerStatus, Pod } from 'kubernetes-types/core/v1.d.ts';
-import { agentContainerOf } from '../../../api/find-agent-container.ts';
-import { SERVER_CONTAINER } from '../../../api/object-names-labels-and-ports.ts';
 import {
   type AgentReplacement,
   agentImageOn,
   agentReplacementOn,
   agentStatusOf,
-} from '../../../api/requested-agent-image.ts';
+} from '../../../api/agent-image-annotations.ts';
+import { agentContainerOf } from '../../../api/find-agent-container.ts';
+import { SERVER_CONTAINER } from '../../../api/object-names-labels-and-ports.ts';
 import { millisOf } from '../../../api/timestamp.ts';
 import type { SuccessfulReport } from '../../../mysql/members-interface.ts';
 import { STARTING_REASONS } from '../../facts/pod-trouble.ts';

@@ -145,7 +145,7 @@ function missed(
   const due = nextBackupDeadline(spec.backup?.schedule, good, millisOf(cronJob.metadata.creationTimestamp));
   if (due === undefined || now <= due) return undefined;
   // A due backup waits a limited time for members to join, counted from `since`. Start that time no earlier
-  // than when the Mysql became available, so that members can also join first after a wake.
+  // than when the Mysql became available, so that members also have time to join after a wake.
   const upSince = millisOf(conditionOf(status, 'Available')?.lastTransitionTime);
   return { what: `missed ${due.toISOString()}`, since: Math.max(due.getTime(), upSince) };
 }

@@ -15,8 +15,8 @@ import { AgentProcess, type AgentStep } from './simulated-agent-process.ts';
 export interface AgentHooks {
   readonly log?: (server: Server, message: string) => void;
   /**
-   * Called before and after each call that an agent makes to one of its ports, its interfaces to MySQL, files
-   * and Kubernetes. The hook applies only to agent processes that start after it was set.
+   * Called before and after each call that an agent makes to one of its ports (its interfaces to MySQL, files
+   * and Kubernetes). The hook applies only to agent processes that start after it was set.
    */
   readonly step?: (agent: AgentContainer, step: AgentStep) => void;
   /** Returns the delay, in milliseconds, of an agent's next read of the Mysql or patch of a pod. */

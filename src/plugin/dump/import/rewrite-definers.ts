@@ -17,7 +17,8 @@ export interface DefinerContext {
   /** The users in the Mysql's spec.users, with the databases that each owns. */
   readonly users: readonly { readonly name: string; readonly owner?: readonly string[] }[];
   /**
-   * The privileges of the server's accounts. If absent, every account is assumed to have those that it needs.
+   * The privileges of the target server's accounts. If absent, each definer is assumed to have those that its
+   * objects need.
    */
   readonly rights?: AccountPrivileges;
   /** The tables that exist on the server, each as `database.name`. */

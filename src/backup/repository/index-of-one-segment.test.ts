@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aSegment } from '../../../test/support/log-segment.ts';
-import { formatIndex, parseIndex, type Segment } from './segment-index.ts';
+import { formatIndex, parseIndex, type Segment } from './index-of-one-segment.ts';
 
 const SEGMENT = aSegment({
   end: { gtid: '3e11fa47-71ca-11e1-9e33-c80aa9429562:5', committedAt: '2026-12-18T05:21:59.000001Z' },
