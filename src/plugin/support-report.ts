@@ -10,7 +10,8 @@ import type { Pod, Secret } from 'kubernetes-types/core/v1.d.ts';
 import { pack } from 'tar-stream';
 import type { Mysql } from '../api/mysql.ts';
 import { AGENT_CONTAINER, LABEL, SERVER_CONTAINER } from '../api/object-names-labels-and-ports.ts';
-import { CommandError, type Kubectl } from './client/kubectl.ts';
+import { messageOf } from '../util/error-message.ts';
+import { CommandError, Forbidden, type Kubectl } from './client/kubectl.ts';
 import { DATABASE_RESOURCE, databasesOf } from './list-mysql-databases.ts';
 import { shareableLog, withRedactedMessages } from './redact-logs.ts';
 
@@ -106,7 +107,12 @@ async function logsOf(kubectl: Kubectl, { metadata, spec }: Pod): Promise<string
  * not read Secrets, their values are assumed to be absent from the rest of the report too.
  */
 async function secretsOf(kubectl: Kubectl): Promise<readonly string[]> {
-  const secrets = await kubectl.list<Secret>('secret').catch(() => []);
+  const secrets = await kubectl.list<Secret>('secret').catch((error: unknown) => {
+    if (error instanceof Forbidden) return [];
+    throw new CommandError(
+      `no report was written, because the Secrets to redact could not be read: ${messageOf(error)}`,
+    );
+  });
   return secrets
     .flatMap(({ data = {} }) => Object.entries(data))
     .filter(([key]) => !PUBLIC_KEY_NAME.test(key))
