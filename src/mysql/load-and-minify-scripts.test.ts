@@ -1,10 +1,17 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are bash's
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { test } from 'node:test';
-import { readScripts, squeezeArithmetic, stripComments } from './load-and-minify-scripts.ts';
+import {
+  readScripts,
+  squeezeArithmetic,
+  squeezedScriptsIn,
+  stripComments,
+} from './load-and-minify-scripts.ts';
+import { renameFunctions, shortFunctionNames } from './shorten-script-functions.ts';
 
 test('comments and indentation go, and lines keep their numbers', () => {
   for (const [script, stripped] of [
@@ -40,11 +47,21 @@ test('bash reads each script that ships as it reads its source', () => {
       env: { PATH: process.env.PATH },
       encoding: 'utf8',
     });
-  const shipped = parsed((path) => readScripts()[basename(path)]);
+  const longNames = new Map(
+    [...shortFunctionNames(squeezedScriptsIn(folder))].map(([long, short]) => [short, long]),
+  );
+  const shipped = parsed((path) => renameFunctions(readScripts()[basename(path)] ?? '', longNames));
   assert.match(shipped, /copy_scripts/);
   assert.equal(
     shipped,
     // bash does not normalize the spaces in arithmetic, so remove them from the original too.
     parsed((path) => squeezeArithmetic(readFileSync(join(folder, path), 'utf8'))),
   );
+});
+
+test('a function gets a short name only if its name is never anything but a command', () => {
+  const isShortened = (use: string) => shortFunctionNames({ 'a.sh': 'a_b(){ :;}', 'b.sh': use }).has('a_b');
+  for (const use of ['a_b', 'x=$(a_b 1)', 'if ! a_b;then a_b||a_b;fi']) assert.ok(isShortened(use), use);
+  for (const use of ['a_b=1', 'echo $a_b', 'echo ${a_b}', '$((a_b))', 'x=(a_b)', 'sql "SELECT a_b"'])
+    assert.ok(!isShortened(use), use);
 });

@@ -2,8 +2,10 @@
  * Loads and minifies the bash scripts of members and Jobs for the ConfigMap. A pod has them all in one
  * folder, so each file name must be unique.
  */
+
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { renameFunctions, shortFunctionNames } from './shorten-script-functions.ts';
 
 /** The text of each script, by file name. */
 export type Scripts = Readonly<Record<string, string>>;
@@ -52,7 +54,7 @@ const squeeze = (uncommented: string): string =>
  * Reads and minifies all scripts under the folder. Throws if there are none, because the reconciler must not
  * start without them.
  */
-export function scriptsIn(folder: string): Scripts {
+export function squeezedScriptsIn(folder: string): Scripts {
   const scripts: Record<string, string> = {};
   for (const path of globSync('**/*.sh', { cwd: folder }).sort()) {
     if (basename(path) in scripts) throw new Error(`${path} has the name of another script in ${folder}`);
@@ -60,6 +62,15 @@ export function scriptsIn(folder: string): Scripts {
   }
   if (Object.keys(scripts).length === 0) throw new Error(`there are no scripts in ${folder}`);
   return scripts;
+}
+
+/** Returns the scripts under the folder as they ship: minified, and with short names for their functions. */
+export function scriptsIn(folder: string): Scripts {
+  const scripts = squeezedScriptsIn(folder);
+  const names = shortFunctionNames(scripts);
+  return Object.fromEntries(
+    Object.entries(scripts).map(([file, text]) => [file, renameFunctions(text, names)]),
+  );
 }
 
 let cached: Scripts | undefined;

@@ -1,0 +1,36 @@
+/**
+ * Gives short names to the functions of the pod scripts, which saves room in every Mysql's ConfigMap. A pod
+ * copies all scripts at once, so the names need not agree between releases.
+ */
+
+type Texts = Readonly<Record<string, string>>;
+
+/** The script whose functions all keep their names, because a test calls each of them for every version. */
+const KEPT_SCRIPT = 'versions.sh';
+/** Matches the other functions that tests call or replace by name. */
+const KEPT =
+  /_options$|^(start_private|stop_private|start_member|make_data|give_up|memory_kills|copy_scripts)$/;
+/** Matches a definition. A name without an underscore is left alone, since it may be a word of a message. */
+const DEFINITION = /^[a-z]+_\w+(?=\(\))/gm;
+/** Matches the text before a command's name. */
+const BEFORE_COMMAND = String.raw`(?:^|[;&|)]|(?<![(=])\(|[{!] |\b(?:if|elif|then|else|do|while|until) ) *`;
+
+/**
+ * Returns the short name of each function that can have one. A function keeps its name if that word occurs
+ * anywhere but at the start of a command, where it could be a variable or a part of some SQL.
+ */
+export function shortFunctionNames(scripts: Texts): ReadonlyMap<string, string> {
+  const all = Object.values(scripts).join('\n');
+  const count = (pattern: string) => all.match(new RegExp(pattern, 'gm'))?.length;
+  const defined = Object.entries(scripts).flatMap(([file, text]) =>
+    file === KEPT_SCRIPT ? [] : (text.match(DEFINITION) ?? []),
+  );
+  const names = [...new Set(defined)].filter(
+    (name) =>
+      !KEPT.test(name) && count(`\\b${name}\\b`) === count(`${name}(?<=${BEFORE_COMMAND}${name})(?![\\w=])`),
+  );
+  return new Map(names.map((name, index) => [name, `_${index.toString(36)}`]));
+}
+
+export const renameFunctions = (script: string, names: ReadonlyMap<string, string>): string =>
+  script.replace(/\w+/g, (word) => names.get(word) ?? word);
