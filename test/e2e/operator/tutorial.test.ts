@@ -1,7 +1,11 @@
-/** The tutorial's blocks `console on a cluster`, and with them the example. Only the images and the namespace differ from the page. */
+/**
+ * The tutorial's blocks `console on a cluster`, and with them the example. Only the images, the namespace and
+ * the StorageClass differ from the page.
+ */
 import assert from 'node:assert/strict';
 import { cpSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { parseDocument } from 'yaml';
 import { temporaryFolder } from '../../support/folder.ts';
 import { ROOT, tutorialCommands } from '../../support/pages.ts';
 import { missing } from '../../support/requires.ts';
@@ -28,6 +32,7 @@ e2eTest(
     cpSync(join(ROOT, 'docs/example'), example, { recursive: true });
     for (const file of globSync(join(example, 'deploy/*')))
       writeFileSync(file, fit(readFileSync(file, 'utf8')));
+    await bindVolumesLate(at, join(example, 'deploy/mysql.yaml'));
     await load.run(await exampleImage(example, image));
 
     // the reader has it from building the plugin
@@ -44,6 +49,17 @@ e2eTest(
   },
   { minutes: 25, skip: suite().s3Image ? load.missing : missing('--s3-image') },
 );
+
+/**
+ * Gives the Mysql the StorageClass `late`, if the cluster has it. That class binds a volume only with its
+ * first pod, as the default class does on the reader's kind cluster.
+ */
+async function bindVolumesLate(at: E2eTest, manifest: string): Promise<void> {
+  if (!(await at.kubectl('get', 'storageclass', 'late', '--ignore-not-found', '-o', 'name'))) return;
+  const mysql = parseDocument(readFileSync(manifest, 'utf8'));
+  mysql.setIn(['spec', 'storage', 'storageClassName'], 'late');
+  writeFileSync(manifest, mysql.toString());
+}
 
 const WRITER = `for i in {1..5000}; do
   [ ! -e /tmp/stop ] || exit 0
