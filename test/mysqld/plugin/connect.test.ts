@@ -25,12 +25,9 @@ describe('text that is not ASCII', { skip: noSite || requires('script', '--versi
     site = stack.use(await Site.create());
     kubeconfig = join(stack.use(temporaryFolder()).path, 'kubeconfig');
     await writeFile(kubeconfig, await site.kubectl(['config', 'view', '--raw']));
-    await site.apply('db', { size: 1 });
+    await site.apply('db', { size: 1, resources: { limits: { memory: '640Mi' } } });
     await site.until('db', 'Healthy');
-    await site.sql('db', [
-      'CREATE DATABASE shop',
-      'CREATE TABLE shop.t (id INT PRIMARY KEY, name TEXT) CHARSET utf8mb4',
-    ]);
+    await site.sql('db', ['CREATE DATABASE shop', 'CREATE TABLE shop.t (id INT PRIMARY KEY, name TEXT)']);
   });
   after(() => stack.disposeAsync());
 
@@ -68,6 +65,13 @@ describe('text that is not ASCII', { skip: noSite || requires('script', '--versi
     assert.deepEqual({ code, hasTimedOut: child.killed }, { code: 0, hasTimedOut: false }, screen);
     return screen;
   }
+
+  test('meets a local server that has utf8mb4 and is sized for its memory limit, as on a cluster', async () => {
+    const [row] = await site.sql('db', [
+      'SELECT @@character_set_server AS charset, @@temptable_max_ram AS bytes',
+    ]);
+    assert.deepEqual([row?.charset, Number(row?.bytes)], ['utf8mb4', (640 * 2 ** 20) / 32]);
+  });
 
   test('arrives when it is typed on a terminal', async () => {
     await typed(insert(1));

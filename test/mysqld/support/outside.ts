@@ -18,15 +18,6 @@ export const CREATE_MOVER = [
   `GRANT ${PRIVILEGES} ON *.* TO mover`,
 ];
 
-/** Builds differ in their default character set, and a promotion would wait for that. */
-async function testedCharset(image: Installation): Promise<string[]> {
-  if (!INSTALLED || image === INSTALLED) return [];
-  const help = await promisify(execFile)(INSTALLED.mysqld, ['--no-defaults', '--verbose', '--help']);
-  return [...help.stdout.matchAll(/^((?:character-set|collation)-server) +(\S+)$/gm)].map(
-    ([, name, value]) => `${name}=${value}`,
-  );
-}
-
 export class Outside implements AsyncDisposable {
   readonly port: number;
   readonly folder: string;
@@ -72,7 +63,6 @@ export class Outside implements AsyncDisposable {
 
   async start(...options: string[]): Promise<void> {
     const own = [
-      ...(await testedCharset(this.#image)),
       ...options,
       `port=${this.port}`,
       `socket=${join(this.folder, 'sock')}`,

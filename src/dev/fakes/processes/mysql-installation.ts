@@ -8,7 +8,7 @@ export interface Installation {
   readonly mysql: string;
   /** The version of mysqld, such as 8.0.36. */
   readonly version: string;
-  /** The options, each as `name=value`, that mysqld needs to start on this machine. */
+  /** The options, each as `name=value`, with which mysqld runs here as it does in an image. */
   readonly options: readonly string[];
 }
 
@@ -21,11 +21,23 @@ export function installationIn(folder: string | undefined): Installation | undef
   try {
     const said = execFileSync(mysqld, ['--no-defaults', '--version'], { encoding: 'utf8', stdio: 'pipe' });
     const version = /Ver (\d+\.\d+\.\d+)/.exec(said)?.[1];
-    return version ? { mysqld, mysql, version, options: optionsFor(folder) } : undefined;
+    return version ? { mysqld, mysql, version, options: [...optionsFor(folder), CHARACTER_SET] } : undefined;
   } catch {
     return undefined;
   }
 }
+
+/** The default character set of the official image. The builds of conda-forge have utf8mb3 instead. */
+const CHARACTER_SET = 'character_set_server=utf8mb4';
+
+/**
+ * Returns the installation's options for a pod with this my.cnf, whose own entries override them. If it sets
+ * a utf8mb3 collation, the build's character set stays, because mysqld would refuse to start with utf8mb4.
+ */
+export const optionsBefore = (myCnf: string, { options }: Installation): readonly string[] =>
+  /^(loose_)?collation_server = "?utf8(mb3)?_/im.test(myCnf)
+    ? options.filter((one) => one !== CHARACTER_SET)
+    : options;
 
 /**
  * Returns the options that mysqld needs to run as root, and to find its plugins and messages if its package

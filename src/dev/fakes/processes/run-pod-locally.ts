@@ -5,6 +5,7 @@ import { rmSync } from 'node:fs';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { quantity } from '../../../kubernetes/quantity.ts';
 import { programPath } from '../../paths.ts';
 import {
   at,
@@ -25,6 +26,7 @@ import {
 import { LOOPBACK_HOST, type PortRegistry } from './allocate-tcp-ports.ts';
 import { Mount } from './atomic-config-mount.ts';
 import { Container, killGroup, nextBackoff, spawnGuarded } from './container-process-group.ts';
+import { optionsBefore } from './mysql-installation.ts';
 import type { ProcessesOptions } from './runtime-options.ts';
 import { Sidecar } from './supervise-sidecar.ts';
 
@@ -85,12 +87,20 @@ const MAX_LOG_CHARS = 1_000_000;
 /** The number of characters from the end of a container's log that serve as its termination message. */
 const LOG_TAIL_CHARS = 2_048;
 
+/** Returns the bytes for which a server in these containers sizes itself. Nothing enforces this limit. */
+function memoryLimitOf(containers: readonly JsonObject[]): number {
+  const limits = containers.map((one) => quantity(`${at(one, 'resources', 'limits', 'memory')}`) ?? 0);
+  return Math.ceil(Math.max(0, ...limits)) || DEFAULT_MEMORY_BYTES;
+}
+
 export class PodProcesses implements RunningContainers {
   readonly volume: string;
   ready = false;
   failure: string | undefined;
   readonly ended: ContainerExit[] | undefined;
   readonly #options: PodOptions;
+  /** The options that precede the shared my.cnf. Like a pod's copy of that file, they outlive a restart. */
+  readonly #serverOptions: readonly string[];
   readonly #mounts = new Map<string, Mount>();
   readonly #logs = new Map<string, string>();
   readonly #terminating = new AbortController();
@@ -112,6 +122,7 @@ export class PodProcesses implements RunningContainers {
   constructor(options: PodOptions) {
     this.#options = options;
     this.volume = options.volume;
+    this.#serverOptions = optionsBefore(`${options.files().config?.['my.cnf'] ?? ''}`, options.installation);
     if (textAt(options.pod, 'spec', 'restartPolicy') === 'Never') this.ended = [];
     this.refresh();
     this.over = (this.ended ? this.#runToCompletion(this.ended) : this.#serve()).catch((error: unknown) => {
@@ -274,7 +285,7 @@ export class PodProcesses implements RunningContainers {
     const { signal } = this.#terminating;
     const [container = {}] = objectsAt(this.#options.pod, 'spec', 'containers');
     for (let backoff = nextBackoff(0); !signal.aborted; backoff = nextBackoff(backoff)) {
-      await this.#prepare();
+      await this.#prepare([container]);
       this.#prepared.resolve();
       if (signal.aborted) return;
       const running = this.#run(container, textsAt(container, 'command'));
@@ -303,7 +314,7 @@ export class PodProcesses implements RunningContainers {
     this.ready = true;
     const inits = objectsAt(pod, 'spec', 'initContainers').map((container) => [container]);
     for (const containers of [...inits, objectsAt(pod, 'spec', 'containers')]) {
-      await this.#prepare();
+      await this.#prepare(containers);
       if (this.#terminating.signal.aborted) return;
       const running = containers.map((container) => this.#run(container, textsAt(container, 'command')));
       this.#container = running[0];
@@ -360,7 +371,7 @@ export class PodProcesses implements RunningContainers {
    * Waits until the volume is free, and then sets up the ports, directories and files that a starting
    * container expects.
    */
-  async #prepare(): Promise<void> {
+  async #prepare(containers: readonly JsonObject[]): Promise<void> {
     const { folder, address, book, isFree, environments, reach } = this.#options;
     await isFree;
     const [service, namespace] = (environments.doorbell ?? environments.pooler)?.PRIMARY?.split('.') ?? [];
@@ -369,7 +380,7 @@ export class PodProcesses implements RunningContainers {
     for (const name of ['run', 'tmp']) await mkdir(join(folder, name), { recursive: true });
     await rm(join(folder, 'run', 'shared.cnf.new'), { force: true });
     await mkdir(join(folder, 'cgroup'), { recursive: true });
-    await writeFile(join(folder, 'cgroup', 'memory.max'), `${DEFAULT_MEMORY_BYTES}`);
+    await writeFile(join(folder, 'cgroup', 'memory.max'), `${memoryLimitOf(containers)}`);
     await writeFile(join(folder, 'termination-log'), '');
   }
 
@@ -420,7 +431,7 @@ export class PodProcesses implements RunningContainers {
       MYSQLD: installation.mysqld,
       MYSQL: installation.mysql,
       MYSQLD_INIT_OPTIONS: installation.options.map((option) => `--${option}`).join(' '),
-      EXTRA_CONFIG: [...installation.options, `bind_address=${LOOPBACK_HOST}`].join('\n'),
+      EXTRA_CONFIG: [...this.#serverOptions, `bind_address=${LOOPBACK_HOST}`].join('\n'),
       CGROUP: this.#cgroup?.mount ?? join(folder, 'cgroup'),
       TERMINATION_LOG: join(folder, 'termination-log'),
       ...env(),
