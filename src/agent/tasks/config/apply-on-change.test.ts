@@ -9,6 +9,7 @@ const DEFAULTS = {
   back_log: '80',
   default_time_zone: '',
   innodb_buffer_pool_size: '100',
+  innodb_data_file_path: '',
   innodb_page_size: '16384',
   max_connections: '151',
   replica_parallel_workers: '4',
@@ -103,6 +104,19 @@ for (const [line, said] of Object.entries({
     assert.equal(await member.change([line]), said);
     assert.deepEqual([member.globals, member.kept.entries], [{}, []]);
   });
+
+test('the default of a fixed variable is written down or removed without a restart', async () => {
+  const defaults = ['innodb_page_size = 16384', 'innodb_data_file_path = ibdata1:12M:autoextend'];
+  for (const { before, after } of [
+    { before: [], after: defaults },
+    { before: defaults, after: [] },
+  ]) {
+    const { member } = aMember(...before);
+    member.answer = () => ({ is: 'static' });
+    assert.equal(await member.change(after), 'new applied');
+    assert.deepEqual(member.kept, specOf('new', after));
+  }
+});
 
 test('a change that is meant for other pods waits for them', async () => {
   const { member } = aMember();

@@ -59,10 +59,13 @@ export async function reconfigure(
     touched.set(undefined);
   }
 
-  touched.set(change.names);
-  const { statics, refusals } = await setVariables(port, change, target);
+  // A fixed variable that has passed the checks keeps its value, as when its default is written down. It
+  // needs neither SET GLOBAL nor a restart.
+  const toSet = { ...change, names: change.names.filter((name) => !FIXED.includes(name)) };
+  touched.set(toSet.names);
+  const { statics, refusals } = await setVariables(port, toSet, target);
   if (refusals.length > 0) {
-    await setVariables(port, change, current);
+    await setVariables(port, toSet, current);
     await confirm();
     return report('refused', refusals.join('; '));
   }
@@ -119,8 +122,12 @@ function faultOf({ names }: Change, current: DryRun, target: DryRun): string | u
   const warnings = target.warnings.join('; ').replaceAll('-', '_');
   for (const name of names) {
     if (warnings.includes(`option '${name}': boolean`)) return `${name} must be ON or OFF`;
-    if (FIXED.includes(name) && current.options.get(name) !== target.options.get(name))
+    if (FIXED.includes(name) && fixedValue(name, current) !== fixedValue(name, target))
       return `${name} is fixed at initialization`;
   }
   return undefined;
 }
+
+/** Returns a fixed variable's value. A dry run of MySQL 5.7 prints no default for innodb_data_file_path. */
+const fixedValue = (name: string, { options }: DryRun): string | undefined =>
+  options.get(name) || (name === 'innodb_data_file_path' ? 'ibdata1:12M:autoextend' : undefined);
