@@ -61,13 +61,27 @@ spec:
               message: 'metadata.name must be a DNS-1035 label: lower-case letters, digits and "-", beginning with a letter, ending with a letter or digit (Services are named after it)'
             # a larger size that was refused, for example by a StorageClass without expansion, may be taken back: nothing else helps then
             - rule: >-
+                !isQuantity(string(self.spec.storage.size)) ||
                 quantity(string(self.spec.storage.size)).compareTo(quantity(string(oldSelf.spec.storage.size))) >= 0 ||
                 (has(self.status) && has(self.status.conditions) &&
                 self.status.conditions.exists(one, one.type == 'Degraded' && one.reason == 'Refused'))
               message: "spec.storage.size may not shrink: a volume can only grow"
+            # The "?" stands for an unknown class, because the empty name means no class.
             - rule: >-
-                !has(self.spec.restore) || !has(self.status) || !has(self.status.bootstrap) ||
-                (has(oldSelf.spec.restore) && self.spec.restore == oldSelf.spec.restore)
+                self.spec.storage.?storageClassName.orValue(self.?status.?defaultStorageClassName.orValue('?')) in
+                [oldSelf.spec.storage.?storageClassName.orValue(self.?status.?defaultStorageClassName.orValue('?'))]
+              message: "spec.storage.storageClassName cannot be changed: volumes do not move between classes"
+            # This rule compares the fields that choose the data, with their defaults filled in. A rule cannot read metadata.namespace.
+            - rule: >-
+                !has(self.spec.restore) || !has(self.status) || !has(self.status.bootstrap) || has(oldSelf.spec.restore) &&
+                [[self.spec.restore, oldSelf.spec.restore].map(one, [
+                one.?name.orValue(self.metadata.name), one.?__namespace__.orValue(''), one.?backup.orValue(''),
+                one.?targetTime.orValue(''), one.?beforeGtid.orValue(''), string(one.?allowMissingRows.orValue(false)),
+                one.?server.?host.orValue(''), string(one.?server.?port.orValue(0)),
+                has(one.store) ? one.store.bucket : self.spec.?backup.?store.?bucket.orValue(''),
+                has(one.store) ? one.store.?prefix.orValue('') : self.spec.?backup.?store.?prefix.orValue(''),
+                has(one.store) ? one.store.?endpoint.orValue('') : self.spec.?backup.?store.?endpoint.orValue('')
+                ])].all(both, both[0] in [both[1]])
               message: >-
                 spec.restore is for a Mysql without data, and this one has some. Create another Mysql with it, look at its data, then move your
                 clients there
@@ -90,7 +104,7 @@ spec:
               description: Mysql
             metadata:
               type: object
-            # Tighten a released field by limits and patterns, not by rules: before Kubernetes 1.33, a stored spec that breaks a rule blocks status writes
+            # A new rule for a released field must accept what oldSelf has: before Kubernetes 1.33, a stored spec that breaks a rule blocks status writes
             spec:
               type: object
               description: Desired state of the cluster.
@@ -125,6 +139,14 @@ spec:
                       anyOf: [{ type: integer }, { type: string }]
                       maxLength: 64
                       pattern: '^[0-9]+(\.[0-9]+)?(Ki|Mi|Gi|Ti|Pi|k|M|G|T|P)?$'
+                      # This rule only adds the right spelling to an error of the pattern, which every stored size has passed.
+                      x-kubernetes-validations: &volumeUnit
+                        - rule: type(self) == int || isQuantity(self) && !self.endsWith('m')
+                          message: "memory and storage need a unit as in 512Mi or 2Gi, and m means thousandths of a byte"
+                          messageExpression: >-
+                            [self.upperAscii().find('^[0-9.]+ ?[KMGT]').replace(' ', '')].map(meant,
+                            ((self.endsWith('m') ? 'the size is in m, which means thousandths of a byte' : 'the size is not a quantity') +
+                            ': write SIZEi').replace('SIZE', meant == '' ? 'a size such as 2G' : meant))[0]
                     maxSize:
                       x-kubernetes-int-or-string: true
                       description: >-
@@ -133,6 +155,7 @@ spec:
                       anyOf: [{ type: integer }, { type: string }]
                       maxLength: 64
                       pattern: '^[0-9]+(\.[0-9]+)?(Ki|Mi|Gi|Ti|Pi|k|M|G|T|P)?$'
+                      x-kubernetes-validations: *volumeUnit
                     binlogPercent:
                       type: integer
                       format: int32
@@ -144,7 +167,7 @@ spec:
                     storageClassName:
                       type: string
                       maxLength: 253
-                      description: StorageClass of the volumes; the cluster's default when absent. Cannot be changed later.
+                      description: StorageClass of the volumes; the cluster's default when absent. The class cannot be changed later.
                     whenDeleted:
                       type: string
                       enum: [Retain, Delete]
@@ -152,9 +175,6 @@ spec:
                       description: >-
                         What happens to volumes and passwords when this Mysql is deleted. Retain keeps them: a Mysql created again under the
                         same name starts with the old data. Delete removes them.
-                  x-kubernetes-validations:
-                    - rule: has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)
-                      message: "spec.storage.storageClassName cannot be changed: volumes do not move between classes"
                 resources:
                   type: object
                   description: CPU and memory of each member, shared by its server and its agent. MySQL's buffers are sized from the memory limit.
@@ -167,6 +187,29 @@ spec:
                         x-kubernetes-int-or-string: true
                         anyOf: [{ type: integer }, { type: string }]
                         maxLength: 64
+                      # A stored amount passes, so that it blocks no other write. Kubernetes 1.29 ignores optionalOldSelf, and checks only
+                      # edits. Older versions estimate a rule's cost for amounts of 3 MB, hence the fixed names, and `in` instead of `==`.
+                      # A long amount in m is how Kubernetes prints a fraction such as 1.2Gi. The reconciler checks the rest.
+                      x-kubernetes-validations:
+                        - optionalOldSelf: true
+                          rule: >-
+                            ['memory', 'ephemeral-storage', 'hugepages-2Mi', 'hugepages-1Gi'].all(name,
+                            !(name in self) || type(self[name]) == int || self[name] in [oldSelf[?name].orValue(0)] ||
+                            isQuantity(self[name]) && !(self[name].endsWith('m') && size(self[name]) <= 10))
+                          message: "memory and storage need a unit as in 512Mi or 2Gi, and m means thousandths of a byte"
+                          messageExpression: >-
+                            [['memory', 'ephemeral-storage'].filter(name,
+                            name in self && type(self[name]) != int &&
+                            (!isQuantity(self[name]) || self[name].endsWith('m') && size(self[name]) <= 10))[0]].map(name,
+                            [self[name].upperAscii().find('^[0-9.]+ ?[KMGT]').replace(' ', '')].map(meant,
+                            ((name == 'memory' ? 'memory' : 'ephemeral-storage') +
+                            (self[name].endsWith('m') ? ' is in m, which means thousandths of a byte' : ' is not a quantity') +
+                            ': write SIZEi').replace('SIZE', meant == '' ? 'a size such as 2G' : meant))[0])[0]
+                        - optionalOldSelf: true
+                          rule: >-
+                            !('cpu' in self) || type(self['cpu']) == int || self['cpu'] in [oldSelf[?'cpu'].orValue(0)] ||
+                            isQuantity(self['cpu']) && !self['cpu'].endsWith('i') && !self['cpu'].endsWith('M') && !self['cpu'].endsWith('G')
+                          message: "cpu is a number of cores or thousandths of a core: write it as in 2 or 500m"
                     limits: *quantities
                 config:
                   type: object
@@ -413,7 +456,7 @@ spec:
                         x-kubernetes-validations:
                           - rule: self.matches('^[A-Za-z0-9_$-]+$')
                             message: 'a database has a name of letters, digits, "_", "-" and "$"'
-                          - rule: "!self.matches('^(?i:mysql|sys|information_schema|performance_schema)$')"
+                          - rule: "!(self.lowerAscii() in ['mysql', 'sys', 'information_schema', 'performance_schema'])"
                             message: "mysql, sys, information_schema and performance_schema belong to the server"
                       characterSet: { type: string, maxLength: 64, pattern: '^[a-z0-9]+$', description: "Character set of new tables, for example utf8mb4. Defaults to that of the server." }
                       collation: { type: string, maxLength: 64, pattern: '^[a-z0-9_]+$', description: "Collation of new tables, for example utf8mb4_0900_ai_ci. Defaults to that of the character set." }
@@ -723,6 +766,7 @@ spec:
                           anyOf: [{ type: integer }, { type: string }]
                           maxLength: 64
                           pattern: '^[0-9]+(\.[0-9]+)?(Ki|Mi|Gi|Ti|Pi|k|M|G|T|P)?$'
+                          x-kubernetes-validations: *volumeUnit
                         storageClassName: { type: string, maxLength: 253, description: StorageClass of the volume. }
                     encryptionSecret:
                       type: string
@@ -948,15 +992,20 @@ spec:
                           name: { <<: *podName, description: Name of the volume. }
                           mountPath: { type: string, maxLength: 4096, pattern: '^/', description: An absolute path. }
               x-kubernetes-validations:
+                # Each variable keeps its value, or has its default before and after. MySQL 8 raises innodb_undo_tablespaces from 0 to 2.
                 - rule: >-
-                    (has(self.config) && has(self.config.innodb_data_file_path) ? string(self.config.innodb_data_file_path) : '') ==
-                    (has(oldSelf.config) && has(oldSelf.config.innodb_data_file_path) ? string(oldSelf.config.innodb_data_file_path) : '') &&
-                    (has(self.config) && has(self.config.innodb_page_size) ? string(self.config.innodb_page_size) : '') ==
-                    (has(oldSelf.config) && has(oldSelf.config.innodb_page_size) ? string(oldSelf.config.innodb_page_size) : '') &&
-                    (has(self.config) && has(self.config.innodb_undo_tablespaces) ? string(self.config.innodb_undo_tablespaces) : '') ==
-                    (has(oldSelf.config) && has(oldSelf.config.innodb_undo_tablespaces) ? string(oldSelf.config.innodb_undo_tablespaces) : '') &&
-                    (has(self.config) && has(self.config.lower_case_table_names) ? string(self.config.lower_case_table_names) : '') ==
-                    (has(oldSelf.config) && has(oldSelf.config.lower_case_table_names) ? string(oldSelf.config.lower_case_table_names) : '')
+                    [[has(self.config) && has(self.config.innodb_data_file_path) ? string(self.config.innodb_data_file_path) : '',
+                    has(oldSelf.config) && has(oldSelf.config.innodb_data_file_path) ? string(oldSelf.config.innodb_data_file_path) : '']].all(both,
+                    both[0] in [both[1]] || [0, 1].all(at, both[at] in ['', 'ibdata1:12M:autoextend'])) &&
+                    [[has(self.config) && has(self.config.innodb_page_size) ? string(self.config.innodb_page_size) : '',
+                    has(oldSelf.config) && has(oldSelf.config.innodb_page_size) ? string(oldSelf.config.innodb_page_size) : '']].all(both,
+                    both[0] in [both[1]] || [0, 1].all(at, both[at] in ['', '16384', '16k', '16K'])) &&
+                    [[has(self.config) && has(self.config.innodb_undo_tablespaces) ? string(self.config.innodb_undo_tablespaces) : '',
+                    has(oldSelf.config) && has(oldSelf.config.innodb_undo_tablespaces) ? string(oldSelf.config.innodb_undo_tablespaces) : '']].all(both,
+                    both[0] in [both[1]] || [0, 1].all(at, both[at] in ['', '0', oldSelf.image.contains(':5.7') ? '0' : '2'])) &&
+                    [[has(self.config) && has(self.config.lower_case_table_names) ? string(self.config.lower_case_table_names) : '',
+                    has(oldSelf.config) && has(oldSelf.config.lower_case_table_names) ? string(oldSelf.config.lower_case_table_names) : '']].all(both,
+                    both[0] in [both[1]] || [0, 1].all(at, both[at] in ['', '0']))
                   message: >-
                     spec.config cannot change innodb_data_file_path, innodb_page_size, innodb_undo_tablespaces or lower_case_table_names:
                     they are fixed at initialization. Create another Mysql with them and move the data there
@@ -1252,6 +1301,9 @@ spec:
                   properties:
                     mode: { type: string, description: "Member: the elected primary moves the labels, even while Knative is down. Function: a failover may need the reconciler." }
                     message: { type: string, description: Why the mode is Function. }
+                defaultStorageClassName:
+                  type: string
+                  description: The StorageClass that the volumes got by default. You can write it into spec.storage.storageClassName.
                 storage:
                   type: object
                   description: Usage and expansion of the members' volumes.

@@ -35,6 +35,11 @@ spec:
           x-kubernetes-validations:
             - rule: self.metadata.name.size() <= 200
               message: "metadata.name may have at most 200 characters: Secrets get longer names made from it"
+            # The default name comes from the status, because a rule cannot read metadata.namespace.
+            - rule: >-
+                self.spec.?name.orValue(self.?status.?defaultName.orValue('')) in
+                [oldSelf.spec.?name.orValue(self.?status.?defaultName.orValue(''))]
+              message: "spec.name cannot change, as MySQL cannot rename a database: create another MysqlDatabase"
           properties:
             apiVersion: { type: string }
             kind: { type: string }
@@ -43,9 +48,6 @@ spec:
               type: object
               description: Desired state of the database.
               required: [mysql, users]
-              x-kubernetes-validations:
-                - rule: has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name == oldSelf.name)
-                  message: "spec.name cannot change, as MySQL cannot rename a database: create another MysqlDatabase"
               properties:
                 mysql:
                   type: object
@@ -121,6 +123,7 @@ spec:
               properties:
                 observedGeneration: { type: integer, format: int64, description: The generation that this status refers to. }
                 database: { type: string, description: Name of the database in MySQL. }
+                defaultName: { type: string, description: 'Internal. The default of spec.name, which may be added to the spec or removed from it.' }
                 binding:
                   type: object
                   description: Service Binding reference.

@@ -85,6 +85,10 @@ observedGeneration?: number
  */
 database?: string
 /**
+ * Internal. The default of spec.name, which may be added to the spec or removed from it.
+ */
+defaultName?: string
+/**
  * Service Binding reference.
  */
 binding?: {

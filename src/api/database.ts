@@ -30,8 +30,11 @@ export const mysqlOf = ({ metadata, spec: { mysql } }: MysqlDatabase): MysqlRef 
  */
 export const fitsGrant = (name: string): boolean => name.replaceAll('_', '__').length <= 64;
 
-export function databaseName({ metadata: { namespace, name }, spec }: MysqlDatabase): string {
-  if (spec.name) return spec.name;
+export const databaseName = (object: MysqlDatabase): string =>
+  object.spec.name || defaultDatabaseName(object);
+
+/** Returns the name that the database has without spec.name. */
+export function defaultDatabaseName({ metadata: { namespace, name } }: MysqlDatabase): string {
   const whole = `${namespace}_${name}`.replace(/[-.]/g, '_');
   return fitsGrant(whole)
     ? whole

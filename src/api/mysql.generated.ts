@@ -29,7 +29,7 @@ maxSize?: (number | string)
  */
 binlogPercent?: number
 /**
- * StorageClass of the volumes; the cluster's default when absent. Cannot be changed later.
+ * StorageClass of the volumes; the cluster's default when absent. The class cannot be changed later.
  */
 storageClassName?: string
 /**
@@ -1677,6 +1677,10 @@ mode: string
  */
 message?: string
 }
+/**
+ * The StorageClass that the volumes got by default. You can write it into spec.storage.storageClassName.
+ */
+defaultStorageClassName?: string
 /**
  * Usage and expansion of the members' volumes.
  */

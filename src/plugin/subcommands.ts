@@ -11,6 +11,7 @@ import { check } from './check-operator.ts';
 import { CommandError, type Kubectl, Missing } from './client/kubectl.ts';
 import { CLIENT_WRAPPER } from './client/sql-session.ts';
 import { compareMembers, describeComparison } from './compare-member-checksums.ts';
+import { copyResources } from './copy-resources.ts';
 import { exportDump } from './dump/export/export.ts';
 import { importDump } from './dump/import/import.ts';
 import { databasesOf } from './list-mysql-databases.ts';
@@ -195,7 +196,12 @@ async function restore({ kubectl, args: [name = '', copy = ''], at }: Invocation
   if (!spec.backup)
     throw new CommandError(`${name} has no spec.backup, so the location of its backups is unknown`);
   const { store, encryptionSecret } = spec.backup;
-  const { image, config, resources, podTemplate, jobPodTemplate, networkPolicy } = spec;
+  const { image, config, podTemplate, networkPolicy } = spec;
+  const resources = copyResources(spec.resources);
+  const jobPodTemplate = spec.jobPodTemplate && {
+    ...spec.jobPodTemplate,
+    resources: copyResources(spec.jobPodTemplate.resources),
+  };
   // If the original's volumes expand automatically, give the restored Mysql their current size. Drop maxSize,
   // because the storage provider may have rounded the current size up beyond that maximum.
   const grown = spec.storage?.maxSize && source.status?.storage?.size;

@@ -40,6 +40,14 @@ const change = async (mysql: Mysql | Draft, spec: unknown) => {
   return (await api.send({ method: 'PATCH', path, body: { spec }, contentType })) as Mysql;
 };
 
+const setStatus = ({ metadata }: Mysql, status: object) =>
+  api.send({
+    method: 'PATCH',
+    path: `${collection()}/${metadata.name}/status`,
+    body: { status },
+    contentType: 'application/merge-patch+json',
+  });
+
 /** The API server refuses the order for good, in a message that has each of these words. */
 async function assertRefused(order: Promise<unknown>, ...words: RegExp[]) {
   await assert.rejects(order, (error) => {
@@ -455,6 +463,104 @@ describe('a variable that is fixed when the data is made', () => {
       await change(mysql, { size: 5, config: { max_connections: '6' } });
       await assertRefused(change(await create(aMysql()), { config: { [name]: '1' } }), word);
     }
+  });
+});
+
+describe('a default can be written down and removed again', () => {
+  for (const [name, value, image = 'mysql:8.4'] of [
+    ['lower_case_table_names', 0],
+    ['innodb_page_size', 16_384],
+    ['innodb_page_size', '16K'],
+    ['innodb_data_file_path', 'ibdata1:12M:autoextend'],
+    ['innodb_undo_tablespaces', '2'],
+    ['innodb_undo_tablespaces', 0, 'mysql:5.7'],
+  ] as const)
+    test(`as ${name}: ${value}`, async () => {
+      const mysql = await create(aMysql({ image }));
+      await change(mysql, { config: { [name]: value } });
+      await assertRefused(change(mysql, { config: { [name]: 1 } }), /fixed at initialization/);
+      await change(mysql, { config: null });
+    });
+
+  test('unless it is that of another version', async () => {
+    const mysql = await create(aMysql({ image: 'mysql:5.7' }));
+    await assertRefused(change(mysql, { config: { innodb_undo_tablespaces: 2 } }), /fixed at/);
+  });
+
+  test('as the StorageClass', async () => {
+    const mysql = await create(aMysql({ paused: true }));
+    await setStatus(mysql, { defaultStorageClassName: 'standard' });
+    for (const storageClassName of ['standard', null]) {
+      for (const other of ['fast', ''])
+        await assertRefused(change(mysql, { storage: { storageClassName: other } }), /cannot be changed/);
+      await change(mysql, { storage: { storageClassName } });
+    }
+  });
+
+  test('in a finished restore', async () => {
+    const store = { bucket: 'backups' };
+    const mysql = await create(aMysql({ paused: true, backup: { store }, restore: {} }));
+    await setStatus(mysql, { bootstrap: { member: 'a-0', executed: '', at: '2026-12-17T14:03:00Z' } });
+    const { name } = mysql.metadata;
+    await change(mysql, { restore: { name, store: { ...store, provider: 's3' }, allowMissingRows: false } });
+    await change(mysql, { restore: { name: null, store: null, allowMissingRows: null } });
+    for (const restore of [
+      { namespace: 'other' },
+      { backup: 'other' },
+      { targetTime: '2026-12-17T14:03:00Z' },
+      { beforeGtid: '3e11fa47-71ca-11e1-9e33-c80aa9429562:23' },
+      { allowMissingRows: true },
+      { server: { host: 'old.invalid', credentialsSecret: 'old' } },
+      { store: { bucket: 'other' } },
+      { store: { ...store, prefix: 'other' } },
+      { store: { ...store, endpoint: 'https://a.invalid' } },
+    ])
+      await assertRefused(change(mysql, { restore }), /without data/);
+    await change(mysql, { backup: { store: { bucket: 'other' } } });
+  });
+});
+
+describe('a quantity', () => {
+  const requesting = (requests: object) => ({ resources: { requests } });
+  const volumes = (size: string) => [
+    { storage: { size } },
+    { storage: { maxSize: size } },
+    { backup: { store: { bucket: 'backups' }, storage: { size } } },
+  ];
+
+  for (const [amount, words] of [
+    ['2GB', /is not a quantity: write 2Gi/],
+    ['2gi', /is not a quantity: write 2Gi/],
+    ['1.5 GiB', /is not a quantity: write 1\.5Gi/],
+    ['1,5Gi', /is not a quantity: write a size such as 2Gi/],
+    ['2048m', /thousandths of a byte: write 2048Mi/],
+  ] as const)
+    test(`of ${amount} is refused with the right spelling`, async () => {
+      const mysql = await create(aMysql(requesting({ memory: '2Gi' })));
+      const amounts = ['memory', 'ephemeral-storage'].map((name) => requesting({ [name]: amount }));
+      for (const spec of [...amounts, ...volumes(amount)]) await assertRefused(change(mysql, spec), words);
+      await assertRefused(change(mysql, requesting({ 'hugepages-2Mi': amount })), /as in 512Mi or 2Gi/);
+    });
+
+  test('is checked in all resources of a new Mysql, from Kubernetes 1.30 on', async () => {
+    for (const kind of ['requests', 'limits']) {
+      const wrong = { resources: { [kind]: { memory: '2GB' } } };
+      const nested = ['agent', 'metrics', 'pooler', 'jobPodTemplate'].map((field) => ({ [field]: wrong }));
+      for (const spec of [wrong, ...nested])
+        await assertRefused(create(aMysql(spec)), new RegExp(`resources\\.${kind}.*memory .*write 2Gi`));
+    }
+  });
+
+  test('of CPU takes no unit of bytes', async () => {
+    const mysql = await create(aMysql(requesting({ cpu: 1 })));
+    for (const cpu of ['500M', '500Mi', '2 cores'])
+      await assertRefused(change(mysql, requesting({ cpu })), /as in 2 or 500m/);
+  });
+
+  test('is accepted in each form that Kubernetes prints', async () => {
+    const mysql = await create(aMysql(requesting({ cpu: '0.5', 'example.com/device': 1 })));
+    for (const memory of [2 ** 31, '2147483648', '2G', '1.5Gi', '2e9', '1288490188800m'])
+      await change(mysql, requesting({ memory, cpu: '500m' }));
   });
 });
 

@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
 import { parse } from 'yaml';
-import type { MysqlDatabase } from '../../src/api/database.ts';
+import { defaultDatabaseName, type MysqlDatabase } from '../../src/api/database.ts';
 import { samplePath } from '../../src/dev/paths.ts';
 import { anEndpoint, type Endpoint } from '../support/endpoint.ts';
 
@@ -62,6 +62,21 @@ describe('a MysqlDatabase', () => {
     ['a Secret elsewhere', user({ passwordSecret: { name: 'a', namespace: 'b' } }), /unknown field/],
   ] as const)
     test(`is refused with ${what}`, () => assert.rejects(create(spec), words));
+
+  test('may write down the default name of its database, and remove it again', async () => {
+    const object = await create({ name: undefined }, 'shop');
+    const defaultName = defaultDatabaseName(object);
+    await api.send({
+      method: 'PATCH',
+      path: `${collection()}/shop/status`,
+      body: { status: { defaultName } },
+      contentType: 'application/merge-patch+json',
+    });
+    for (const name of [defaultName, null]) {
+      await assert.rejects(change(object, { name: 'other' }), /spec\.name cannot change/);
+      await change(object, { name });
+    }
+  });
 
   test('keeps the name of its database, and may change the rest', async () => {
     const [named, unnamed] = [await create({ name: 'My_shop-$1' }), await create({ name: undefined })];

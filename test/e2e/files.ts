@@ -6,6 +6,8 @@ import { ROOT } from '../support/run-files.ts';
 /** Tests that run on the embedded API too. */
 const CONTRACTS = [
   'test/contract/crd.test.ts',
+  'test/contract/database-crd.test.ts',
+  'test/contract/stored-quantities.test.ts',
   'test/integration/crd.test.ts',
   'test/integration/kubectl.test.ts',
   ...['api', 'statefulset', 'schema', 'refusals', 'jobs'].map((name) => `test/contract/${name}.test.ts`),

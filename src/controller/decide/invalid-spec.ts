@@ -11,6 +11,7 @@ import { metadataErrors } from '../desired/validate-metadata.ts';
 import type { Facts } from '../facts/facts.ts';
 import { isRolledOut } from '../facts/unsafe-settings.ts';
 import { followSpecErrors } from '../features/follow/decide-invalid-spec.ts';
+import { quantityErrors } from './invalid-quantities.ts';
 import { firstOf, type Rule } from './rule-types.ts';
 
 /**
@@ -75,7 +76,7 @@ function specErrors(facts: Facts): readonly string[] {
     ...errors,
     ...followSpecErrors(facts),
     ...refusedUpgrade(facts),
-    ...refusedMemory(facts),
+    ...refusedResources(facts),
     ...configValidationErrors(spec.config),
     ...refusedUnsafe(facts),
     ...podTemplateConflicts(facts.observed.mysql),
@@ -93,6 +94,12 @@ function refusedUpgrade({ spec, image, oldestVersion }: Facts): readonly string[
   if (!image || image === spec.image || !oldestVersion) return [];
   const obstacle = upgradeObstacle(spec.image, oldestVersion);
   return obstacle ? [`spec.image: ${obstacle}`] : [];
+}
+
+/** Checks the units before the minimum, so that a limit of 2GB is not called too small. */
+function refusedResources(facts: Facts): readonly string[] {
+  const wrongUnits = quantityErrors(facts);
+  return wrongUnits.length > 0 ? wrongUnits : refusedMemory(facts);
 }
 
 /**

@@ -22,6 +22,7 @@ import { sleepStatus } from '../features/sleep/report.ts';
 import { unloggedStatus } from '../features/unlogged/report.ts';
 import { conditions } from './conditions.ts';
 import { crashesStatus } from './crashes.ts';
+import { defaultStorageClassStatus } from './default-storage-class.ts';
 import { routingOf } from './failover-routing-status.ts';
 import { membersStatus, servingStatus } from './members.ts';
 import { resyncStatus } from './resync-status.ts';
@@ -78,6 +79,7 @@ const networkStatus: StatusFragment = (facts) => ({
 const FRAGMENTS: readonly StatusFragment[] = [
   servingStatus,
   membersStatus,
+  defaultStorageClassStatus,
   scaleStatus,
   versionsStatus,
   operationsStatus,

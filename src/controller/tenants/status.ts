@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import {
   databaseName,
+  defaultDatabaseName,
   dropStatusOf,
   type MysqlDatabase,
   type MysqlDatabaseStatus,
@@ -42,6 +43,7 @@ export async function writeStatus(
   const status: MysqlDatabaseStatus = {
     observedGeneration,
     database: databaseName(object),
+    defaultName: defaultDatabaseName(object),
     ...secrets,
     ...(drop && { drop }),
     ...(dropId && { dropId }),

@@ -1,16 +1,27 @@
 /**
- * Evaluates the CEL rules of a CRD's schema (`x-kubernetes-validations`), including the Kubernetes quantity
- * functions that our CRDs use.
+ * Evaluates the CEL rules of a CRD's schema (`x-kubernetes-validations`), including the Kubernetes
+ * extensions that our CRDs use.
  */
-import { type CelInput, CelScalar, celEnv, celFunc, celMethod, isCelError, parse, plan } from '@bufbuild/cel';
+import {
+  type CelInput,
+  CelScalar,
+  celEnv,
+  celFunc,
+  celMethod,
+  isCelError,
+  isCelMap,
+  parse,
+  plan,
+} from '@bufbuild/cel';
+import { strings } from '@bufbuild/cel/ext';
 import { quantity } from '../../../../kubernetes/quantity.ts';
 import { propertyOf, type Rule, type Schema } from './crd-defaults-and-pruning.ts';
 import { isObject, type Json, typeOf } from './json-helpers.ts';
 import type { FieldError } from './status-error.ts';
 
 /**
- * The CEL environment with the quantity functions. A double is enough to represent a quantity, because rules
- * only compare quantities.
+ * The CEL environment with those extensions. A double is enough to represent a quantity, because rules only
+ * compare quantities. An optional is represented by its value, or by null if it has none.
  */
 const env = celEnv({
   funcs: [
@@ -23,8 +34,24 @@ const env = celEnv({
     celMethod('compareTo', CelScalar.DOUBLE, [CelScalar.DOUBLE], CelScalar.INT, function (other) {
       return this < other ? -1n : this > other ? 1n : 0n;
     }),
+    ...strings,
+    celMethod('find', CelScalar.STRING, [CelScalar.STRING], CelScalar.STRING, function (pattern) {
+      return new RegExp(pattern).exec(this)?.[0] ?? '';
+    }),
+    celMethod('optionalAt', CelScalar.DYN, [CelScalar.STRING], CelScalar.DYN, function (key) {
+      return isCelMap(this) ? (this.get(key) ?? null) : null;
+    }),
+    celMethod('orValue', CelScalar.DYN, [CelScalar.DYN], CelScalar.DYN, function (fallback) {
+      return this ?? fallback;
+    }),
   ],
 });
+
+/** Rewrites `a.?b` and `a[?b]` outside of strings into calls, because the parser lacks that syntax. */
+const withoutOptionalSyntax = (rule: string): string =>
+  rule.replace(/'[^']*'|\.\?(\w+)|\[\?([^\]]+)\]/g, (text, field?: string, key?: string) =>
+    field || key ? `.optionalAt(${key ?? `'${field}'`})` : text,
+  );
 
 type Program = (variables: Record<string, CelInput>) => unknown;
 /** A cache of compiled CEL rules by their text, since the same few rules run on many objects. */
@@ -33,7 +60,7 @@ const programs = new Map<string, Program>();
 function compiled(rule: string): Program {
   const known = programs.get(rule);
   if (known) return known;
-  const program = plan(env, parse(rule)) as Program;
+  const program = plan(env, parse(withoutOptionalSyntax(rule))) as Program;
   programs.set(rule, program);
   return program;
 }
@@ -60,18 +87,16 @@ export function celValidationErrors(
 
 /**
  * Evaluates the CEL rules of a value and its children. As in Kubernetes, a rule that mentions oldSelf runs
- * only if there is an old value.
+ * only if there is an old value, unless it sets optionalOldSelf.
  */
 function ruleFaults(schema: Schema, value: Json, before: Json | undefined, path: string): FieldError[] {
   const { 'x-kubernetes-validations': rules = [] } = schema;
   const self = toCel(value);
+  const oldSelf = toCel(before ?? null);
   const own = rules.flatMap((rule): FieldError[] => {
     const transition = /\boldSelf\b/.test(rule.rule);
-    if (transition && before === undefined) return [];
-    const variables = {
-      self,
-      ...(transition && before !== undefined ? { oldSelf: toCel(before) } : {}),
-    };
+    if (transition && before === undefined && !rule.optionalOldSelf) return [];
+    const variables = { self, oldSelf };
     const result = compiled(rule.rule)(variables);
     if (result === true) return [];
     const why = isCelError(result) ? `rule evaluation error: ${result.message}` : messageOf(rule, variables);

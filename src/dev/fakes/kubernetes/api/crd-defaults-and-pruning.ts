@@ -10,6 +10,7 @@ export interface Rule {
   readonly rule: string;
   readonly message?: string;
   readonly messageExpression?: string;
+  readonly optionalOldSelf?: boolean;
   readonly reason?: 'FieldValueInvalid' | 'FieldValueForbidden';
 }
 

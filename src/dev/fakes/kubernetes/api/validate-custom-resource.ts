@@ -8,12 +8,12 @@ import { itemKey } from './list-merge-strategies.ts';
 import type { FieldError } from './status-error.ts';
 
 /**
- * Returns all validation errors of a value. As in Kubernetes, CEL rules run only if there is no other error.
+ * Returns all validation errors of a value. As in Kubernetes, CEL rules are skipped after a blocking error.
  */
 export function validate(schema: Schema, value: Json, before: Json | undefined): FieldError[] {
   const faults = check(schema, value, '');
-  if (faults.length === 0) return celValidationErrors(schema, value, before, '');
-  return faults.some(({ reason }) => BLOCKING.has(reason)) ? [...faults, UNCHECKED] : faults;
+  if (faults.some(({ reason }) => BLOCKING.has(reason))) return [...faults, UNCHECKED];
+  return [...faults, ...celValidationErrors(schema, value, before, '')];
 }
 
 /** The types of validation error after which Kubernetes adds a message that it skipped the CEL rules. */

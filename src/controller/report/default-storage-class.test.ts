@@ -1,0 +1,29 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { aCluster } from '../../../test/support/cluster.ts';
+import { defaultStorageClassStatus } from './default-storage-class.ts';
+
+function reported(cluster: ReturnType<typeof aCluster>, ...classes: string[]) {
+  const { facts, decision } = cluster.decide();
+  const claims = facts.observed.claims.map((claim, at) => ({
+    ...claim,
+    spec: { storageClassName: classes[at] ?? 'standard' },
+  }));
+  return defaultStorageClassStatus({ ...facts, observed: { ...facts.observed, claims } }, decision)
+    .defaultStorageClassName;
+}
+const named = () => aCluster({ storage: { storageClassName: 'standard' } }).online();
+
+test('the class that the volumes got by default is reported, also once it is written down', () => {
+  const unnamed = aCluster().online();
+  assert.equal(reported(unnamed), 'standard');
+  assert.equal(
+    reported(named().child('statefulSet', () => unnamed.observed().children.statefulSet)),
+    'standard',
+  );
+});
+
+test('no default class is reported if the spec chose the class, or if the volumes differ', () => {
+  assert.equal(reported(named()), undefined);
+  assert.equal(reported(aCluster().online(), 'fast'), undefined);
+});
