@@ -41,6 +41,15 @@ test('npm run bench:memory has a figure for each phase', { skip: noMysqld || noC
     assert.ok(resident[phase] > 0, phase);
 });
 
+test('npm run bench:memory --only compression has a figure for each member', {
+  skip: noMysqld || noCgroup,
+}, async () => {
+  const { result, growth } = JSON.parse(
+    await lastLineOf('bench:memory', '--only compression --cases backfill'),
+  );
+  assert.deepEqual([result, growth.length], ['passed', 3]);
+});
+
 test('npm run bench:binlog writes without a failure', { skip: noMysqld || noTmpfs }, async () => {
   const { writtenMiB, failed, peakPercent } = JSON.parse(
     await lastLineOf('bench:binlog', '--write 1 --rows 1'),

@@ -13,6 +13,7 @@ import { ACCESS, answers, Machine, membersOf, stateOf } from '../mysqld/support/
 import { INSTALLED, noMysqld } from '../mysqld/support/installation.ts';
 import type { Pod } from '../mysqld/support/pod.ts';
 import { eventually } from '../support/eventually.ts';
+import { measureCompression } from './compression.ts';
 import { largeTransactions } from './memory-transactions.ts';
 
 const HELP = `npm run bench:memory -- [options]
@@ -28,6 +29,8 @@ Prints the memory that the kernel cannot take back, of the member that needs mos
   --cache PERCENT  how full the cache of Group Replication gets first (99)
   --at-once N      large transactions that commit together; 4 can kill the primary, which ends the run (2)
   --only archive   the archive function instead: the most resident memory that its process has while it reads transactions of 100 MB
+  --only compression  compressed transactions instead: how much each member grows, the primary first, and which are killed
+  --cases NAME,…   of --only compression (all)
   --help           this text`;
 
 interface Row {
@@ -51,6 +54,7 @@ const OPTIONS = {
   'at-once': { type: 'string', default: '2' },
   standalone: { type: 'boolean', default: false },
   only: { type: 'string' },
+  cases: { type: 'string' },
 } as const;
 
 async function main(values: Values<typeof OPTIONS>): Promise<void> {
@@ -59,10 +63,14 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   const atOnce = wholeNumber('at-once', values['at-once']);
   const mb = wholeNumber('mb', values.mb);
   const cache = Math.min(wholeNumber('cache', values.cache, 0), 99) / 100;
-  if (values.only !== undefined && values.only !== 'archive')
-    throw new Misused(`--only knows archive, not ${values.only}`);
+  if (values.only !== undefined && !['archive', 'compression'].includes(values.only))
+    throw new Misused(`--only knows archive and compression, not ${values.only}`);
   if (noMysqld) throw new Misused(noMysqld);
   console.log(`MySQL ${INSTALLED?.version}`);
+  if (values.only === 'compression') {
+    for (const limit of limits) await measureCompression(limit, values.cases?.split(','));
+    return;
+  }
   if (values.only) return measureArchive();
   for (const limit of limits)
     console.log(JSON.stringify(await measure(limit, seconds, mb, cache, values.standalone, atOnce)));
