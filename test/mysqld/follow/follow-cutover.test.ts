@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { detectBinlogWritesSince } from '../../../src/agent/adapters/follow/detect-writes-in-binlog.ts';
 import { memberPort } from '../../../src/agent/adapters/follow/fence-and-promote-own-server.ts';
 import { sourcePort } from '../../../src/agent/adapters/follow/query-source.ts';
 import { sourceLogin } from '../../../src/agent/adapters/follow/source-login.ts';
@@ -11,6 +12,7 @@ import type { FollowPort } from '../../../src/agent/tasks/follow/io-interface.ts
 import { Promotion } from '../../../src/agent/tasks/follow/promotion.ts';
 import type { SingleWorkerStarter } from '../../../src/agent/tasks/follow/start-with-one-worker.ts';
 import type { Context } from '../../../src/agent/tasks/task-types.ts';
+import { logStatusOf } from '../../../src/mysql/dialect-for-version.ts';
 import type { Sql } from '../../../src/mysql/sql/queryable.ts';
 import { quoteText } from '../../../src/mysql/sql/quote.ts';
 import { inSession } from '../../../src/mysql/sql/session.ts';
@@ -280,6 +282,7 @@ describe('a cutover', { skip: noMysqld || without('followers', '8.0.27') }, () =
     test('waits for a row, also within a heartbeat’s transaction, and for DDL', async () => {
       const mixed = `BEGIN; ${HEARTBEAT}; INSERT INTO d.secret VALUES (); COMMIT`;
       for (const compression of ['OFF', 'ON']) {
+        await source.sql(`SET GLOBAL binlog_transaction_compression = ${compression}`);
         await copy.sql(
           'STOP REPLICA SQL_THREAD',
           `SET GLOBAL binlog_transaction_compression = ${compression}`,
@@ -292,6 +295,25 @@ describe('a cutover', { skip: noMysqld || without('followers', '8.0.27') }, () =
             `${compression}: ${write}`,
           );
       }
+    });
+
+    test('sees a compressed transaction without reading what it expands to', async () => {
+      let received = 0;
+      const sql = {
+        async rows(statement: string) {
+          const rows = await source.sql(statement);
+          received += JSON.stringify(rows).length;
+          return rows;
+        },
+      } as unknown as Sql;
+      const logStatus = logStatusOf(INSTALLED?.version ?? '');
+      const { position } = await detectBinlogWritesSince(sql, logStatus, undefined);
+      await source.sql(
+        'SET binlog_transaction_compression = ON, binlog_rows_query_log_events = ON',
+        `INSERT INTO d.secret (pin) VALUES (LENGTH('${'x'.repeat(2_000_000)}'))`,
+      );
+      assert.equal((await detectBinlogWritesSince(sql, logStatus, position)).hasWrites, true);
+      assert.ok(received < 10_000, `${received} characters`);
     });
 
     test('takes a source without read_only for still only on the user’s word, and after the stated time', async () => {

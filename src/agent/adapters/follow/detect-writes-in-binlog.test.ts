@@ -17,7 +17,11 @@ async function hasWrites(
     return { Event_type, Info, End_log_pos: String(100 * (index + 1)) };
   });
   const status = [{ File: 'binlog.2', Position: String(end) }];
-  const sql = { rows: async (statement: string) => (statement === 'STATUS' ? status : rows) };
+  const page = (statement: string) => {
+    const [, offset, limit] = /FROM (\d+) LIMIT (\d+)/.exec(statement) ?? [];
+    return rows.slice(Number(offset) / 100).slice(0, Number(limit));
+  };
+  const sql = { rows: async (statement: string) => (statement === 'STATUS' ? status : page(statement)) };
   return (await detectBinlogWritesSince(sql as unknown as Sql, 'STATUS', from)).hasWrites;
 }
 const START = { file: 'binlog.2', offset: 0 };
@@ -27,6 +31,7 @@ test('only empty transactions are no writes', async () => {
   assert.equal(await hasWrites([...EMPTY, ...EMPTY], START), false);
   assert.equal(await hasWrites([...EMPTY, 'Gtid', 'Query TRUNCATE'], START), true);
   assert.equal(await hasWrites(['Gtid', 'Query BEGIN', 'Table_map', 'Write_rows', 'Xid'], START), true);
+  assert.equal(await hasWrites([...EMPTY, 'Gtid', 'Transaction_payload', 'Query BEGIN'], START), true);
 });
 
 test('what was not read counts as writes', async () => {
