@@ -7,9 +7,12 @@ import { kubernetesEventsOf } from '../report/kubernetes-events.ts';
 import { statusOf } from '../report/status.ts';
 import { factsOf } from './facts.ts';
 
-function reconcile(cluster: ClusterBuilder, agent: Readonly<Record<string, string>>) {
+function reconcile(cluster: ClusterBuilder, agent: Readonly<Record<string, string>>, version = '8.4.2') {
   const observed = cluster.observed();
-  const facts = factsOf({ ...observed, reports: observed.reports.map((one) => ({ ...one, agent })) });
+  const facts = factsOf({
+    ...observed,
+    reports: observed.reports.map((one) => ({ ...one, agent, version })),
+  });
   const decision = decide(facts, settings);
   const status = statusOf(facts, decision, []);
   cluster.status(status);
@@ -23,6 +26,18 @@ function reconcile(cluster: ClusterBuilder, agent: Readonly<Record<string, strin
 test('an incompatible table is no fault until a write fails', () => {
   const agent = { rejected: '0 0', incompatible_tables: '1 key:61.62' };
   assert.deepEqual(reconcile(aCluster().online(), agent), { condition: undefined, events: 0 });
+});
+
+test('compression is the first remedy, but only for sizes and versions at which it is safe', () => {
+  const advice = (megabytes: number, version?: string) =>
+    reconcile(aCluster().online(), { rejected: `${megabytes} 16777216` }, version).condition?.message ?? '';
+  for (const message of [advice(31, '8.0.33'), advice(67, '9.7.4')])
+    assert.match(
+      message,
+      /bytes\. If none of its rows .* SET SESSION binlog_transaction_compression.* Or split/,
+    );
+  for (const message of [advice(68), advice(31, '8.0.32')])
+    assert.match(message, /bytes\. Split it: an UPDATE/);
 });
 
 test('a rejection is announced once, outlasts a rescan and a silent agent, and clears', () => {

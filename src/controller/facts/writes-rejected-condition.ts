@@ -4,6 +4,7 @@
  */
 import { conditionOf } from '../../api/mysql.ts';
 import type { RejectionReason } from '../../api/reasons.ts';
+import { compareVersions } from '../../mysql/dialect-for-version.ts';
 import { type IncompatibleTables, incompatibleTables } from '../../mysql/report/incompatible-tables.ts';
 import { type RejectedWrites, rejectedWrites } from '../../mysql/report/rejected-writes.ts';
 import type { Facts } from './facts.ts';
@@ -22,7 +23,7 @@ export function writesRejectedConditionOf({ primary, observed: { mysql } }: Fact
     const reason = before?.reason === 'IncompatibleTable' ? before.reason : 'TransactionTooLarge';
     return before && { reason, message: before.message };
   }
-  const causes = [...ofTables(rejected), ...ofSize(rejected)].join(' ');
+  const causes = [...ofTables(rejected), ...ofSize(rejected, primary?.report?.version)].join(' ');
   if (rejected.tables.length === 0)
     return causes ? { reason: 'TransactionTooLarge', message: causes } : undefined;
   const all = incompatibleTables(primary?.report);
@@ -44,7 +45,23 @@ const ofTables = ({ tables }: RejectedWrites): readonly string[] =>
         'Dump and reload a MEMORY table instead, as some members may lack its rows.',
       ];
 
-function ofSize({ size, writeSetLimit }: RejectedWrites): readonly string[] {
+/**
+ * The largest transaction for which compression is advised, as a multiple of the limit. The limit counts
+ * compressed bytes, so it no longer protects the members' memory. docs/reference/compression.md has the
+ * measurements behind this factor, the version and the row size.
+ */
+const MAX_COMPRESSED_FACTOR = 4;
+
+const isSafeToCompress = (size: RejectedWrites['size'], version = '0'): boolean =>
+  size !== undefined &&
+  size.megabytes * 1e6 <= MAX_COMPRESSED_FACTOR * size.limit &&
+  compareVersions(version, '8.0.33') >= 0;
+
+const COMPRESS =
+  'If none of its rows exceeds 1 MB, run it again after SET SESSION binlog_transaction_compression = ON.' +
+  ' That needs SESSION_VARIABLES_ADMIN, and can stop a standby or another reader of the binary log: see docs/reference/compression.md.';
+
+function ofSize({ size, writeSetLimit }: RejectedWrites, version: string | undefined): readonly string[] {
   const failures = [
     size && `A transaction of ${size.megabytes} MB failed with error 3100: the limit is ${size.limit} bytes.`,
     writeSetLimit &&
@@ -53,7 +70,8 @@ function ofSize({ size, writeSetLimit }: RejectedWrites): readonly string[] {
   if (failures.length === 0) return [];
   return [
     ...failures,
-    'Split it: an UPDATE counts each row twice. Or raise spec.resources.limits.memory, of which the limit is 1/64, up to 144 MiB.',
+    isSafeToCompress(size, version) ? `${COMPRESS} Or split it:` : 'Split it:',
+    'an UPDATE counts each row twice. Or raise spec.resources.limits.memory, of which the limit is 1/64, up to 144 MiB.',
     'spec.config.group_replication_transaction_size_limit overrides that without a restart, as for one large row, but a commit takes up to nine times its size in memory.',
   ];
 }

@@ -29,7 +29,11 @@ export const BOUNDARY_EVENTS = {
   taggedTransaction: 42,
 } as const;
 
-/** The type codes of events that record a change as a statement or an incident, instead of as rows. */
+/**
+ * The type codes of events that record a change as a statement or an incident, instead of as rows. MySQL
+ * never compresses a transaction with such a change, nor a boundary event (MySQL manual, Binary Log
+ * Transaction Compression). Readers can therefore pass a compressed payload on without expanding it.
+ */
 export const STATEMENT_EVENTS = { query: 2, loadData: 18, incident: 26 } as const;
 
 export const typeOf = (event: Buffer): number | undefined => event[TYPE_AT];

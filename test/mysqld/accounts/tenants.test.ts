@@ -115,6 +115,17 @@ describe('tenants of a real server', { skip: noTenants }, () => {
     assert.deepEqual((await (await connect(login)).query('SELECT id FROM kept.t'))[0], [{ id: 7 }]);
   });
 
+  test("a tenant compresses its session only through an administrator's procedure", async () => {
+    const SET = 'SET SESSION binlog_transaction_compression = ON';
+    const client = await connect((await apply([live('a/backfill')])).logins[0]);
+    await assert.rejects(client.query(SET), { errno: 1227 });
+    await pod.sql(`CREATE PROCEDURE backfill.compress_session() ${SET}`);
+    await client.query('CALL backfill.compress_session()');
+    assert.deepEqual((await client.query('SELECT @@binlog_transaction_compression AS isOn'))[0], [
+      { isOn: 1 },
+    ]);
+  });
+
   test('a session that has stayed in a database ends when that is handed over', async () => {
     const client = await connect((await apply([live('a/moving')])).logins[0]);
     await client.query('USE moving');

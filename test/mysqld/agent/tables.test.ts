@@ -5,6 +5,7 @@ import { conditionOf } from '../../../src/api/mysql.ts';
 import { ANNOTATION } from '../../../src/api/object-names-labels-and-ports.ts';
 import { incompatibleTables } from '../../../src/mysql/report/incompatible-tables.ts';
 import { eventuallyPasses } from '../../support/eventually.ts';
+import { caughtUp } from '../support/content.ts';
 import { Machine } from '../support/group.ts';
 import { noMysqld, without } from '../support/installation.ts';
 import type { Operator } from '../support/operator.ts';
@@ -94,7 +95,20 @@ describe('the tables of a group', { skip: noMysqld || without('generated primary
     await rejection(/^none$/);
   });
 
-  test('so is one that changes too many rows, which is in no log', async () => {
+  test('the advised compression lets it pass and reach the secondary', async () => {
+    const update = 'UPDATE shop.orders SET note = UPPER(note)';
+    const advice = 'SET SESSION binlog_transaction_compression = ON';
+    await rejection(new RegExp(advice), () => assert.rejects(primary.sql(update), { errno: 3100 }));
+    await primary.sql(advice, update);
+    await caughtUp(secondary, primary);
+    assert.deepEqual(await secondary.sql('SELECT RIGHT(note, 1) AS letter FROM shop.orders'), [
+      { letter: 'X' },
+    ]);
+    await primary.sql('SET GLOBAL group_replication_transaction_size_limit = 4000000');
+    await rejection(/^none$/);
+  });
+
+  test('a transaction with too many rows is reported, although it is in no log', async () => {
     await primary.sql('SET GLOBAL group_replication_transaction_size_limit = 4000');
     const session = await primary.connect();
     const insert = `INSERT INTO shop.orders (note) VALUES ${Array(600).fill("('')")}`;

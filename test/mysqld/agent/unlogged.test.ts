@@ -39,6 +39,16 @@ describe('unlogged writes in a group', { skip }, () => {
     assert.equal(operator.status()?.unloggedWrites, undefined);
   });
 
+  test('nor is a compressed transaction', { skip: without('compression', '8.0.20') }, async () => {
+    // The global value stays, so the next tests detect and repair unlogged writes with compression on.
+    await primary.sql(
+      'SET SESSION binlog_transaction_compression = ON, GLOBAL binlog_transaction_compression = ON',
+      'CREATE TABLE shop.notes (id SERIAL, note TEXT)',
+      "INSERT INTO shop.notes VALUES (1, REPEAT('x', 50000))",
+    );
+    for (const pod of pods) assert.deepEqual((await signsOf(pod)).marks, {});
+  });
+
   test('a SET without writes leads to a comparison, and back to Healthy', async () => {
     await pods[2]?.sql('SET @@SESSION.SQL_LOG_BIN= 0');
     await signPublished(pods[2] ?? assert.fail());

@@ -30,6 +30,8 @@ import type { Pod } from '../support/pod.ts';
 
 const { signal } = new AbortController();
 
+const compress = (isOn: boolean) => `/*!80020 SET binlog_transaction_compression = ${isOn} */`;
+
 /** The transactions in the log of a server, in its order, without those of `have`. */
 async function transactionsOf({ member, port }: Pod, have = EMPTY): Promise<readonly Transaction[]> {
   const found: Transaction[] = [];
@@ -101,6 +103,7 @@ describe('a restore to a moment', { skip: noMysqld || without('clone', '8.0.17')
       const write = async (server: Connection): Promise<void> => {
         id += 1;
         const own = id;
+        await server.query(compress(own % 2 === 0));
         const sent = Date.now();
         await server.query('INSERT INTO app.t VALUES (?, RANDOM_BYTES(1000))', [own]);
         rows.push({ id: own, sent, answered: Date.now() });
@@ -125,6 +128,7 @@ describe('a restore to a moment', { skip: noMysqld || without('clone', '8.0.17')
       assert.equal(writers.error, '');
     }
     await source.sql(
+      compress(true),
       'CREATE TABLE app.words (id INT PRIMARY KEY, v TEXT, FULLTEXT (v))',
       "INSERT INTO app.words VALUES (1, 'my db')",
       'CREATE USER guest',
@@ -133,7 +137,7 @@ describe('a restore to a moment', { skip: noMysqld || without('clone', '8.0.17')
       'SET innodb_strict_mode = OFF',
       'CREATE TABLE app.odd (id INT PRIMARY KEY) ROW_FORMAT = DYNAMIC KEY_BLOCK_SIZE = 3',
     );
-    for (const v of [1, 2, 3]) await source.sql(`INSERT INTO app.one VALUES (${v})`);
+    for (const v of [1, 2, 3]) await source.sql(compress(true), `INSERT INTO app.one VALUES (${v})`);
     const now = Date.now() * 1_000;
     for (const ahead of [9_000_000, 0])
       await source.sql(`SET original_commit_timestamp = ${now + ahead}`, 'UPDATE app.sum SET v = v + 1');

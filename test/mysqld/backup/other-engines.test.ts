@@ -19,6 +19,8 @@ const TABLES = Object.entries({
   later: 'CSV',
   [`m${AWKWARD}`]: 'MEMORY',
 }).map(([name, engine]) => ({ table: quoteName(name), engine }));
+/** Makes the replay filter and resume among compressed transactions. */
+const COMPRESS = '/*!80020 SET binlog_transaction_compression = ON */';
 const COUNT = 'UPDATE neighbour.counter SET n = n + 1';
 
 describe('tables of other engines', { skip: noMysqld || without('clone', '8.0.17') }, () => {
@@ -65,6 +67,7 @@ describe('tables of other engines', { skip: noMysqld || without('clone', '8.0.17
   test('stop neither a backup nor a replay, and both say what they lack', async () => {
     assert.match(await bucket.backUp(source), /"tablesLeftOut":3.*lack the rows of team\.export \(CSV\)/);
     await source.sql(
+      COMPRESS,
       'USE team',
       ...TABLES.flatMap(({ table }) => [
         `INSERT INTO ${table} VALUES (1000)`,
@@ -85,6 +88,7 @@ describe('tables of other engines', { skip: noMysqld || without('clone', '8.0.17
 
   test('do not stop it after a conversion either, if missing rows are allowed', async () => {
     await source.sql(
+      COMPRESS,
       'ALTER TABLE team.export ENGINE = InnoDB',
       'DELETE FROM team.export',
       'INSERT INTO team.export VALUES (7)',

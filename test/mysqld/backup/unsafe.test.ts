@@ -89,6 +89,15 @@ describe('the log of a real server', {
     assert.equal(await kindOf([settings, 'INSERT INTO u SELECT * FROM t']), 'statement');
   });
 
+  test('hides no statement in a compressed transaction', async () => {
+    await anew('(id INT PRIMARY KEY, v CHAR(36))');
+    const settings = 'SET binlog_format = MIXED, binlog_transaction_compression = ON';
+    // UUID() makes the server log the rows.
+    const asRows = 'REPLACE INTO t VALUES (9, UUID())';
+    assert.equal(await kindOf([settings, asRows]), undefined);
+    assert.equal(await kindOf([settings, 'BEGIN', asRows, ROWS, asRows, 'COMMIT']), 'statement');
+  });
+
   test('has the rows that are written without a redo log, and no column with a random default', async () => {
     await anew('(id INT PRIMARY KEY)');
     const redo = (how: string) => `ALTER INSTANCE ${how} INNODB REDO_LOG`;

@@ -100,6 +100,11 @@ describe('spec.config', { skip: noMysqld || without('expel timeout', '8.0.14') }
     const insert = () => pod.sql("INSERT INTO app.t (text) VALUES (REPEAT('x', 2000000))");
     await change({ group_replication_transaction_size_limit: '1M' });
     await assert.rejects(insert(), { errno: 3100 });
+    if (!without('compression', '8.0.20')) {
+      const config = { group_replication_transaction_size_limit: '1M', binlog_transaction_compression: 'ON' };
+      assert.equal(await change(config), 'applied');
+      await insert();
+    }
     await change({ group_replication_transaction_size_limit: 400_000_000 });
     await insert();
   });

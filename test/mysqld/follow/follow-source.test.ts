@@ -92,7 +92,21 @@ describe('a follower', { skip: noFollower }, () => {
     assert.deepEqual(await follower.sql('SELECT LENGTH(body) AS bytes FROM app.wide'), [{ bytes: 700_000 }]);
   });
 
-  test('does the same for a transaction with too many rows', async () => {
+  test('counts a compressed transaction at its full size, until spec.config compresses here too', async () => {
+    const { site, source } = follower;
+    await site.patch('db', { config: { group_replication_transaction_size_limit: 100_000 } });
+    await site.until('db', 'Following');
+    await source.sql('SET binlog_transaction_compression = ON', 'UPDATE app.wide SET body = UPPER(body)');
+    await site.until('db', 'FollowBroken', /error 3100: .*binlog_transaction_compression/);
+    await site.patch('db', { config: { binlog_transaction_compression: 'ON' } });
+    await follower.replicates();
+    assert.deepEqual(await follower.sql('SELECT RIGHT(body, 7) AS word FROM app.wide'), [
+      { word: 'PRIVATE' },
+    ]);
+    await site.patch('db', { config: { binlog_transaction_compression: null } });
+  });
+
+  test('stops and resumes at a transaction with too many rows', async () => {
     const { site, source } = follower;
     await site.patch('db', { config: { group_replication_transaction_size_limit: 4_000 } });
     await site.until('db', 'Following');

@@ -64,6 +64,26 @@ describe('logins through the pooler', { skip: noMysqld || without('probe', '8.0.
       await until('its clients are disconnected', () => pooler.report().clients === 0);
     });
 
+  test('an owner compresses its own session by a privilege or a procedure, and no other client’s', async () => {
+    const SET = 'SET SESSION binlog_transaction_compression = ON';
+    const IS_ON = 'SELECT @@binlog_transaction_compression';
+    await bench.account('migrator');
+    await bench.server.sql(
+      'GRANT SESSION_VARIABLES_ADMIN ON *.* TO migrator',
+      `CREATE PROCEDURE shop.compress_session() ${SET}`,
+    );
+    const pooler = await bench.pooler({ serverConnections: 1 });
+    await assert.rejects((await bench.connect(pooler)).query(SET), { errno: 1227 });
+    for (const [user, statement] of Object.entries({ migrator: SET, app: 'CALL compress_session()' })) {
+      const client = await bench.connect(pooler, { user });
+      await client.query(statement);
+      await pooler.releaseIdle();
+      assert.equal(await value(client, IS_ON), 1, user);
+      await client.end();
+      assert.equal(await value(await bench.connect(pooler, { user }), IS_ON), 0, user);
+    }
+  });
+
   test('a client of the retained password is served beside one of the new', async () => {
     await bench.account('rotated');
     const pooler = await bench.pooler({ serverConnections: 1 });

@@ -26,7 +26,7 @@ const APPLIER_ADVICE: Readonly<Record<string, string>> = {
   3098: `changes a table that has no primary key or is not InnoDB: correct the table on the source, then ${SEED_AGAIN}`,
   3161: `creates a table that is not InnoDB: convert it on the source, then ${SEED_AGAIN}`,
   3635: `changes a table without a primary key: add one on the source, then ${SEED_AGAIN}`,
-  3100: TOO_LARGE,
+  3100: `${TOO_LARGE}. If the source compressed it, docs/reference/compression.md says when binlog_transaction_compression is safe instead`,
   3231: TOO_LARGE,
 };
 
