@@ -17,6 +17,7 @@ Options:
   -A, --all-namespaces   with status: the Mysqls of all namespaces
   --table NAME           with export --database: only this table; can be repeated
   --keep-definers        with import: keep each DEFINER that exists here, even root
+  --split-transactions   with import: commit large transactions in parts, also in tables that hold rows
   --writers-stopped N    with promote, if the source cannot be made read-only: proceed after N seconds without a write
   -o json                with status, backups, checksum and check NAME: print JSON
   --version              print the version of this plugin
@@ -24,6 +25,15 @@ Options:
 
 The plugin runs kubectl with your credentials. Each verb needs these RBAC permissions:
 ${table(Object.entries(SUBCOMMANDS).map(([name, { needs }]) => [`  ${name}`, needs]))}`;
+
+/** The flags that only one subcommand takes. */
+const FLAG_OWNERS = [
+  ['table', 'export'],
+  ['keep-definers', 'import'],
+  ['split-transactions', 'import'],
+  ['accept', 'promote'],
+  ['writers-stopped', 'promote'],
+] as const;
 
 async function main(args: readonly string[]): Promise<number> {
   const end = args.indexOf('--');
@@ -46,12 +56,8 @@ async function main(args: readonly string[]): Promise<number> {
     throw new CommandError('--database takes one name');
   if (values.database && !verb.usage.includes('--database'))
     throw new CommandError(`${name} takes no --database`);
-  if (values.table && name !== 'export') throw new CommandError(`${name} takes no --table`);
-  if (values['keep-definers'] && name !== 'import')
-    throw new CommandError(`${name} takes no --keep-definers`);
-  for (const flag of ['accept', 'writers-stopped'] as const)
-    if (values[flag] !== undefined && name !== 'promote')
-      throw new CommandError(`${name} takes no --${flag}`);
+  for (const [flag, owner] of FLAG_OWNERS)
+    if (values[flag] !== undefined && name !== owner) throw new CommandError(`${name} takes no --${flag}`);
   const { namespace, context, kubeconfig } = values;
   return verb.run({
     kubectl: new Kubectl({ namespace, context, kubeconfig }),
@@ -63,6 +69,7 @@ async function main(args: readonly string[]): Promise<number> {
     at: values.at,
     database: values.database?.[0],
     keepsDefiners: values['keep-definers'] ?? false,
+    splitsTransactions: values['split-transactions'] ?? false,
     tables: values.table ?? [],
     promotion: { accept: values.accept, writersStopped: values['writers-stopped'] },
   });
@@ -84,6 +91,7 @@ function parse(args: readonly string[]) {
         database: { type: 'string', multiple: true },
         table: { type: 'string', multiple: true },
         'keep-definers': { type: 'boolean' },
+        'split-transactions': { type: 'boolean' },
         accept: { type: 'string' },
         'writers-stopped': { type: 'string' },
         version: { type: 'boolean' },

@@ -43,6 +43,7 @@ export interface Invocation {
   readonly at: string | undefined;
   readonly database: string | undefined;
   readonly keepsDefiners: boolean;
+  readonly splitsTransactions: boolean;
   readonly tables: readonly string[];
   readonly promotion: PromoteOptions;
 }
@@ -268,11 +269,15 @@ async function importFile({
   rest,
   database,
   keepsDefiners,
+  splitsTransactions,
 }: Invocation): Promise<number> {
   refuseExtraArguments([...more, ...rest]);
   const path = required(file, 'the file (- for standard input)');
   return printResult(
-    await importDump(kubectl, await mysqlCalled(kubectl, name), path, database, keepsDefiners),
+    await importDump(kubectl, await mysqlCalled(kubectl, name), path, database, {
+      keepsDefiners,
+      splitsTransactions,
+    }),
   );
 }
 

@@ -12,6 +12,7 @@ import { dumpFixture, exits } from '../../support/plugin.ts';
 import { requiresKubectl } from '../../support/requires.ts';
 import { MYSQLDUMP, noMysqld, without } from '../support/installation.ts';
 import { aPluginGroup, type PluginGroup } from '../support/plugin-group.ts';
+import { testLargeImports } from './large-imports.ts';
 
 const HEADER = `-- MySQL dump 10.13${' '.repeat(512)}\n`;
 const withDump = { skip: !MYSQLDUMP && 'there is no mysqldump beside mysqld' };
@@ -219,11 +220,17 @@ describe('dumps', { skip: noMysqld || requiresKubectl() || without('backup lock'
       /split a long INSERT/,
     );
     const tooLarge = dumpOf([`(-1,'${'x'.repeat(1_100_000)}')`, ...small]);
-    await exits(1, load('large', tooLarge), /line 4: its values exceed the 1.0 MB.*\nNothing was imported/);
+    await exits(
+      1,
+      load('large', tooLarge),
+      /line 4: a row takes at least 1.1 MB.* 1.0 MB.*\nNothing was imported/,
+    );
     assert.deepEqual(await replicated("SELECT CONCAT(COUNT(*), ' ', SUM(LENGTH(b))) FROM large.t"), [
       ['2001 2900000'],
     ]);
   });
+
+  describe('above the limits', () => testLargeImports(() => group, replicated));
 
   test('checksum raises no alarm under writes', async () => {
     const tables = ['a', 'b', 'c', 'd'].map((name) => `shop.busy_${name}`);

@@ -1,10 +1,9 @@
 /** Replaces the values of generated columns with DEFAULT. MariaDB dumps them, but MySQL rejects them. */
 
-import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { type Statement, tableOf } from '../parse/classify-statements.ts';
 import { type ColumnDefinition, columnsOf } from '../parse/create-table.ts';
+import { headOf } from '../parse/insert-rows.ts';
 import type { MaskedSql } from '../parse/search-outside-quotes.ts';
-import { ROWS_HEAD } from '../parse/split-long-inserts.ts';
 import type { ReportChange } from './rewrite-table-definitions.ts';
 
 const isGenerated = ({ definition }: ColumnDefinition): boolean => definition.is(/\bAS\s*\(/i);
@@ -30,19 +29,16 @@ export class GeneratedColumns {
   withoutValues(statement: Statement, report: ReportChange): MaskedSql {
     const { sql, isInDump, table } = statement;
     const columns = isInDump ? this.#tables.get(tableOf(statement)) : undefined;
-    const [head, listed] = columns ? sql.match(ROWS_HEAD) : [];
+    const head = columns && headOf(sql);
     if (!columns || !head) return sql;
     const generated = columns.filter(isGenerated).map(({ name }) => name);
-    const names = listed
-      ? sql
-          .with(listed)
-          .list(0)
-          .items.map(({ text }) => unquoted(text.trim()).toLowerCase())
-      : columns.filter(({ definition }) => !definition.is(/\bINVISIBLE\b/i)).map(({ name }) => name);
+    const names =
+      head.columns ??
+      columns.filter(({ definition }) => !definition.is(/\bINVISIBLE\b/i)).map(({ name }) => name);
     const dropped = names.map((name) => generated.includes(name));
     if (!dropped.includes(true)) return sql;
     report(`left out the values of the generated columns of ${table}: MySQL computes them`);
-    return sql.mapList(head.length, (row) => {
+    return sql.mapList(head.text.length, (row) => {
       const from = row.mask.indexOf('(') + 1;
       const { items, end } = row.list(from);
       if (items.length !== dropped.length) return row;

@@ -10,6 +10,8 @@ import { DumpReader } from '../parse/classify-statements.ts';
 import { ImportMessages } from './collect-messages.ts';
 import { DryRun } from './dry-run.ts';
 import { KeysAddedAfterRows } from './find-keys-added-after-rows.ts';
+import { SplitPlanner } from './plan-splits.ts';
+import { serverTables } from './read-server-tables.ts';
 import { Rewriter } from './rewrite.ts';
 import { TrialRun } from './validate-on-server.ts';
 
@@ -52,7 +54,12 @@ async function checked(dump: string, database = 'shop') {
       executed.push((sql.startsWith('EXECUTE') ? text : sql).replace(/mysql\.import_\w+/, 'scratch'));
   }
   const rewriter = new Rewriter({ ...SERVER, database: undefined, users: [] }, keys, notes);
-  await new DryRun(SERVER, rewriter, new TrialRun({ errorOf }), obstacles).run(statements());
+  const planner = new SplitPlanner(
+    SERVER,
+    serverTables(async () => []),
+    obstacles,
+  );
+  await new DryRun(SERVER, rewriter, new TrialRun({ errorOf }), obstacles, planner).run(statements());
   return { keys, parsed, executed, notes: notes.lines().join('\n'), obstacles: obstacles.lines() };
 }
 
@@ -143,6 +150,8 @@ describe('an obstacle is', () => {
   for (const [dump, why] of [
     ['CREATE TABLE old (a INT);', /the table shop.old exists/],
     ['CREATE DATABASE shop;', /the database shop exists/],
+    ['DELETE FROM old; INSERT INTO old VALUES (ROW_COUNT());', /ROW_COUNT\(\) would be wrong/],
+    ['SELECT FOUND_ROWS() INTO @n;', /FOUND_ROWS/],
     ['USE gone;', /the database gone/],
     ['INSERT INTO gone VALUES (1);', /rows for shop.gone/],
     [`INSERT INTO old VALUES ('${'x'.repeat(10_000)}');`, /max_allowed_packet/],
@@ -164,6 +173,7 @@ describe('no obstacle is', () => {
     'DROP DATABASE shop; CREATE DATABASE shop; CREATE TABLE old (a INT);',
     'RENAME TABLE old TO older; CREATE TABLE old (a INT); INSERT INTO older VALUES (1);',
     'CREATE DATABASE fresh; USE fresh; USE SHOP;',
+    "SELECT ROW_COUNT(); INSERT INTO old VALUES (' ROW_COUNT()'); CREATE PROCEDURE p() SET @n = ROW_COUNT();",
     'CALL make(); INSERT INTO made VALUES (1);',
     'CREATE TABLE IF NOT EXISTS old (a INT); CREATE TEMPORARY TABLE old (a INT);',
     "CREATE TABLE t (encrypted TEXT CHECK (encrypted = 'YES'), period INT, tablespace INT);",
@@ -202,7 +212,7 @@ test('a value is left out only where it is certain that its column is generated'
     const dump = dumped(`CREATE TABLE t (h INT INVISIBLE, s TEXT, g INT AS (1)); ${between}; ${insert}`);
     const statements = await Array.fromAsync(new DumpReader('shop').statements([Buffer.from(dump)]));
     const rewriter = new Rewriter(
-      { database: undefined, accounts: [], users: [], transactionLimitBytes: Infinity },
+      { database: undefined, accounts: [], users: [] },
       new KeysAddedAfterRows(),
       new ImportMessages(),
     );

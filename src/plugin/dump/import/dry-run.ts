@@ -5,14 +5,13 @@
 
 import { withTimeout } from '../../../util/with-timeout.ts';
 import { CommandError } from '../../client/kubectl.ts';
-import { formatBytes } from '../../client/progress.ts';
 import type { Statement } from '../parse/classify-statements.ts';
 import { pattern } from '../parse/search-outside-quotes.ts';
-import { longValueBytes } from '../parse/split-long-inserts.ts';
 import { DumpLineError } from '../parse/split-statements.ts';
 import { missingFeatures, type ServerFeatures } from './check-server-features.ts';
 import type { ImportMessages } from './collect-messages.ts';
-import { ADVICE, LIMIT_ADVICE, PACKET_ADVICE } from './error-advice.ts';
+import { ADVICE } from './error-advice.ts';
+import type { SplitPlanner } from './plan-splits.ts';
 import { isSystemSchema, type Rewriter } from './rewrite.ts';
 import { programKind } from './rewrite-routine-types-and-engines.ts';
 import { SchemaObjectTracker, type ServerObjects } from './track-schema-objects.ts';
@@ -20,13 +19,6 @@ import { refusalsOf } from './unsupported-statements.ts';
 import type { ServerError, TrialRun } from './validate-on-server.ts';
 
 export interface DryRunServer extends ServerObjects, ServerFeatures {
-  /** The server's max_allowed_packet in bytes, which limits the length of a statement. */
-  readonly longest: number;
-  /**
-   * The value of group_replication_transaction_size_limit, or Infinity if no limit applies, as outside a
-   * group.
-   */
-  readonly transactionLimitBytes: number;
   /** The server's SQL keywords, in lower case. */
   readonly keywords: ReadonlySet<string>;
 }
@@ -48,12 +40,21 @@ const TRIAL_TIMEOUT_MS = 120_000;
 const MAX_TRIAL_BYTES = 1e6;
 const BUILT_IN = pattern`(?<![\w$.@])([a-z]\w*)\(`;
 
+/** Waits for a result from the session of the dry run. Throws if it is an error, or if none arrives. */
+export async function answered<T>(result: Promise<T>): Promise<T> {
+  const timedOut = new CommandError('the server has stopped answering');
+  const outcome = await withTimeout(result, TRIAL_TIMEOUT_MS, timedOut);
+  if (outcome instanceof Error) throw outcome;
+  return outcome;
+}
+
 export class DryRun {
   readonly #server: DryRunServer;
   readonly #catalog: SchemaObjectTracker;
   readonly #rewriter: Rewriter;
   readonly #probe: Pick<TrialRun, 'judge' | 'lacksFunction'>;
   readonly #obstacles: ImportMessages;
+  readonly #planner: SplitPlanner;
   readonly #outstanding: Promise<unknown>[] = [];
   readonly #functions = new Map<string, Promise<boolean>>();
 
@@ -62,7 +63,9 @@ export class DryRun {
     rewriter: Rewriter,
     probe: Pick<TrialRun, 'judge' | 'lacksFunction'>,
     obstacles: ImportMessages,
+    planner: SplitPlanner,
   ) {
+    this.#planner = planner;
     this.#server = server;
     this.#catalog = new SchemaObjectTracker(server);
     this.#rewriter = rewriter;
@@ -72,22 +75,22 @@ export class DryRun {
 
   async run(statements: AsyncIterable<Statement>): Promise<void> {
     for await (const statement of statements) {
-      this.#see(statement);
+      await this.#see(statement);
       await this.#drain(MAX_IN_FLIGHT);
     }
+    this.#planner.end();
     await this.#drain(0);
   }
 
-  #see(statement: Statement): void {
+  async #see(statement: Statement): Promise<void> {
     const { kind, sql, line, database } = statement;
     const found = isSystemSchema(database) ? [] : [...refusalsOf(statement)];
-    const all = this.#rewritten(statement, found);
-    const sent = kind === 'rows' ? all.findLast((one) => one !== 'COMMIT') : all.at(-1);
+    const sent = this.#rewritten(statement, found).at(-1);
     const getsTrial = found.length === 0 && kind !== 'rows' && sql.text.length <= MAX_TRIAL_BYTES;
     const own = sql.with(sent ?? sql.text);
     if (!isSystemSchema(database)) found.push(...this.#catalog.see({ ...statement, sql: own }));
     if (sent) found.push(...missingFeatures(statement, this.#server));
-    found.push(...all.flatMap((text) => this.#exceededLimits({ ...statement, sql: sql.with(text) })));
+    if (sent) await this.#planner.see({ ...statement, sql: own });
     for (const why of found) this.#obstacles.add(why, line);
     if (!sent || !getsTrial) return;
     const verdict = this.#probe.judge(own, statement, this.#catalog.defaultsOf(database));
@@ -96,18 +99,6 @@ export class DryRun {
     this.#outstanding.push(
       Promise.all([judged, ...this.#unknownFunctions(statement)]).catch((error) => error),
     );
-  }
-
-  #exceededLimits({ kind, sql }: Statement): readonly string[] {
-    const { longest, transactionLimitBytes: limit } = this.#server;
-    const found: string[] = [];
-    if (sql.text.length >= longest)
-      found.push(`this statement is longer than ${formatBytes(longest)}. ${PACKET_ADVICE}`);
-    if (kind === 'rows' && sql.text.length > limit && longValueBytes(sql) > limit)
-      found.push(
-        `its values exceed the ${formatBytes(limit)} that the group takes in one transaction: ${LIMIT_ADVICE}`,
-      );
-    return found;
   }
 
   /**
@@ -147,11 +138,7 @@ export class DryRun {
   }
 
   async #drain(left: number): Promise<void> {
-    while (this.#outstanding.length > left) {
-      const timedOut = new CommandError('the server has stopped answering');
-      const outcome = await withTimeout(this.#outstanding.shift(), TRIAL_TIMEOUT_MS, timedOut);
-      if (outcome instanceof Error) throw outcome;
-    }
+    while (this.#outstanding.length > left) await answered(Promise.resolve(this.#outstanding.shift()));
   }
 }
 

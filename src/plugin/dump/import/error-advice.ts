@@ -8,6 +8,7 @@ export const EXISTS_ADVICE =
 export const PACKET_ADVICE = 'Raise max_allowed_packet in spec.config.';
 export const LIMIT_ADVICE =
   'raise spec.resources.limits.memory or group_replication_transaction_size_limit in spec.config.';
+export const SPLIT_ADVICE = 'Pass --split-transactions if its rows may be committed in parts';
 const ENCODING_ADVICE =
   'If the file was saved by an editor, its encoding may differ from that in its SET NAMES (utf8mb4 without one).';
 const VALUE_ADVICE = `The value does not fit the column's type or character set: an emoji, for example, needs utf8mb4. A table that names no character set gets that of its database, so check SHOW CREATE TABLE. ${ENCODING_ADVICE}`;
@@ -44,10 +45,10 @@ export const ADVICE: Readonly<Record<string, string>> = {
   2006: `The statement may be larger than max_allowed_packet. ${PRIMARY_ADVICE}`,
   2013: `The statement may be larger than max_allowed_packet. ${PRIMARY_ADVICE}`,
   3098: KEY_ADVICE,
-  3100: `The transaction may be too large for the group: split it, or ${LIMIT_ADVICE}`,
+  3100: `The transaction may be too large for the group. ${SPLIT_ADVICE}, divide it in the file, or ${LIMIT_ADVICE}`,
   3102: EXPRESSION_ADVICE,
   3105: 'MariaDB dumps the values of generated columns. Dump the definitions with the rows, so that import can leave them out.',
-  3231: `The transaction has too many rows for the group: split it, or ${LIMIT_ADVICE}`,
+  3231: `The transaction has too many rows for the group. ${SPLIT_ADVICE}, divide it in the file, or ${LIMIT_ADVICE}`,
   3763: EXPRESSION_ADVICE,
   3770: 'Remove the default, and let a trigger set the value.',
   3812: CHECK_ADVICE,

@@ -28,7 +28,7 @@ async function refusal(dump: string, chosen: string | undefined): Promise<string
 
 async function sent(sql: string, database: string | undefined): Promise<string> {
   const rewriter = new Rewriter(
-    { database, accounts: [], users: [], transactionLimitBytes: Infinity },
+    { database, accounts: [], users: [] },
     new KeysAddedAfterRows(),
     new ImportMessages(),
   );

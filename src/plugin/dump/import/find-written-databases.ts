@@ -13,12 +13,12 @@ import { type Token, tokensOf } from '../parse/tokens.ts';
 export const UNKNOWN_DATABASE = '';
 
 /** Matches the start of an INSERT or REPLACE as dump tools write it, and captures the database, if named. */
-const PLAIN_ROWS = /^(?:INSERT|REPLACE)(?: IGNORE)? +INTO (?:`(\w+)`\.)?`[^`]+` (?:\(|VALUES\b)/;
+const PLAIN_ROWS = /^(?:INSERT|REPLACE)(?: IGNORE)? +INTO (?:(`\w+`|\w+)\.)?(?:`[^`]+`|\w+) (?:\(|VALUES\b)/;
 
 export function findWrittenDatabases(sql: MaskedSql): readonly string[] {
   // Plain INSERTs make up nearly all of a dump, so handle them without computing the costly `sql.mask`.
   const rows = PLAIN_ROWS.exec(sql.text);
-  if (rows && sql.isPlainFrom(rows[0].length)) return rows[1] ? [rows[1]] : [];
+  if (rows && sql.isPlainFrom(rows[0].length)) return rows[1] ? [unquoted(rows[1])] : [];
   const found: (readonly string[])[] = [];
   // With a custom DELIMITER, the text may hold several statements, so examine each one.
   for (let from = 0; from < sql.text.length; ) {

@@ -7,13 +7,17 @@ import { countWithNoun, formatBytes, withProgress } from '../../client/progress.
 import { primaryOf, SqlSession, toBinary, USER_SQL_OPTION } from '../../client/sql-session.ts';
 import { DumpReader, type Statement } from '../parse/classify-statements.ts';
 import { asCommandError, type DumpInput, openDumpInput } from '../parse/open-input.ts';
+import { PART_BYTES } from '../parse/split-statements.ts';
 import { ImportMessages } from './collect-messages.ts';
-import { DryRun } from './dry-run.ts';
+import { answered, DryRun } from './dry-run.ts';
 import { KEY_ADVICE } from './error-advice.ts';
 import { KeysAddedAfterRows } from './find-keys-added-after-rows.ts';
 import { describeTarget, type ImportTarget } from './inspect-server.ts';
+import { type PlannedSplit, SplitPlanner } from './plan-splits.ts';
+import { serverTables } from './read-server-tables.ts';
 import { type Destination, isSystemSchema, Rewriter, refuseUnreadable } from './rewrite.ts';
 import { StatementSender } from './send-statements.ts';
+import { TransactionSplitter } from './split-transactions.ts';
 import { TrialRun } from './validate-on-server.ts';
 
 /**
@@ -31,7 +35,7 @@ const mayBeUnlogged = ({ kind, sql }: Statement): boolean =>
   (kind === 'other' || kind === 'alter table') &&
   sql.is(/^\s*(CALL|EXECUTE)\b|\bIMPORT\b[^;]*\bTABLESPACE\b/i);
 
-type Wanted = Pick<Destination, 'users' | 'keepsDefiners'>;
+type Wanted = Pick<Destination, 'users' | 'keepsDefiners'> & { readonly splitsTransactions: boolean };
 
 class Import {
   readonly messages = new ImportMessages();
@@ -47,6 +51,7 @@ class Import {
   readonly #keys = new KeysAddedAfterRows();
   readonly #database: string | undefined;
   #total = 0;
+  #splits: readonly PlannedSplit[] = [];
 
   constructor(database: string | undefined) {
     this.#database = database && toBinary(database);
@@ -65,7 +70,8 @@ class Import {
    * the rows.
    */
   async survey(source: DumpInput): Promise<void> {
-    for await (const statement of new DumpReader(this.#database).statements(this.#counting(source))) {
+    const reader = new DumpReader(this.#database, 4 * PART_BYTES);
+    for await (const statement of reader.statements(this.#counting(source))) {
       refuseUnreadable(statement);
       this.#keys.see(statement);
       this.needsDigests ||= mayBeUnlogged(statement);
@@ -84,9 +90,12 @@ class Import {
       obstacles.add(`there are rows but no primary key in ${table}. ${KEY_ADVICE}`, line);
     await session.run(SETTINGS);
     const rewriter = new Rewriter({ ...target, ...wanted, database }, this.#keys, new ImportMessages());
-    await new DryRun({ ...target, database }, rewriter, new TrialRun(session), obstacles).run(
-      new DumpReader(database).statements(this.#counting(source)),
+    const tables = serverTables((query) => answered(session.rows(query)));
+    const planner = new SplitPlanner(target, tables, obstacles, wanted.splitsTransactions);
+    await new DryRun({ ...target, database }, rewriter, new TrialRun(session), obstacles, planner).run(
+      new DumpReader(database, target.longest).statements(this.#counting(source)),
     );
+    this.#splits = planner.plan;
     const lines = obstacles.lines();
     if (lines.length > 0)
       throw new CommandError(
@@ -98,10 +107,12 @@ class Import {
     const database = this.#database;
     await session.run(SETTINGS);
     const rewriter = new Rewriter({ ...target, ...wanted, database }, this.#keys, this.messages);
-    const loader = new StatementSender(session, this.messages);
+    const loader = new StatementSender(session, this.messages, target.transactionLimitBytes);
+    const splitter = new TransactionSplitter(this.#splits, target, this.messages);
     this.loader = loader;
-    const statements = new DumpReader(database).statements(this.#counting(source), (comment) =>
-      rewriter.comment(comment),
+    const statements = new DumpReader(database, target.longest).statements(
+      this.#counting(source),
+      (comment) => rewriter.comment(comment),
     );
     let unselected = database && quoteName(database);
     try {
@@ -113,14 +124,28 @@ class Import {
           sent.unshift(`CREATE DATABASE IF NOT EXISTS ${unselected}`, `USE ${unselected}`);
           unselected = undefined;
         }
-        for (const sql of sent) await loader.send(sql, statement);
-        if (sent.length > 0) this.statements += 1;
+        await this.#send(sent, statement, splitter, loader);
       }
     } finally {
       // A pending server error takes precedence over a parse error, because it comes from an earlier line.
       await loader.drain();
     }
     await loader.requireCommitted();
+  }
+
+  /** Sends the statements that `statement` was rewritten to. */
+  async #send(
+    sent: readonly string[],
+    statement: Statement,
+    splitter: TransactionSplitter,
+    loader: StatementSender,
+  ): Promise<void> {
+    const own = sent.at(-1);
+    if (own === undefined) return;
+    for (const sql of sent.slice(0, -1)) await loader.send(sql, statement);
+    for (const sql of splitter.split({ ...statement, sql: statement.sql.with(own) }))
+      await loader.send(sql, statement);
+    if (!statement.part || statement.part === 'last') this.statements += 1;
   }
 
   async *#counting(source: DumpInput): AsyncIterable<Buffer> {
@@ -138,7 +163,7 @@ export async function importDump(
   mysql: Mysql,
   path: string,
   database?: string,
-  keepsDefiners = false,
+  { keepsDefiners = false, splitsTransactions = false } = {},
 ): Promise<string> {
   if (database && isSystemSchema(database))
     throw new CommandError(`--database: ${database} is a system schema, choose another`);
@@ -158,7 +183,7 @@ export async function importDump(
           : await SqlSession.outOfDigests(kubectl, pod, options);
         const own = new SqlSession(kubectl, pod);
         const target = await describeTarget(own).finally(() => own.close());
-        const wanted = { users: mysql.spec.users ?? [], keepsDefiners };
+        const wanted = { users: mysql.spec.users ?? [], keepsDefiners, splitsTransactions };
         const probing = await SqlSession.outOfDigests(kubectl, pod, [
           USER_SQL_OPTION,
           '--force',

@@ -1,11 +1,13 @@
 /** Reads the accounts, objects and limits of the server into which a dump is to be imported. */
 
 import type { SqlSession } from '../../client/sql-session.ts';
+import { MAX_STATEMENT_BYTES } from '../parse/split-statements.ts';
 import type { DryRunServer } from './dry-run.ts';
+import type { PlanningServer } from './plan-splits.ts';
 import { type AccountPrivileges, readAccountPrivileges } from './read-database-owners-and-privileges.ts';
 import type { Constraint } from './rewrite-mariadb-and-myisam-constraints.ts';
 
-export interface ImportTarget extends DryRunServer {
+export interface ImportTarget extends DryRunServer, PlanningServer {
   /** The accounts that exist on the server, each as `user@host`. */
   readonly accounts: readonly string[];
   readonly rights: AccountPrivileges;
@@ -38,6 +40,8 @@ export async function describeTarget(session: SqlSession): Promise<ImportTarget>
     plugins,
     tablespaces,
     keyring,
+    triggers,
+    [[autocommit, compressesLog] = []],
     [[longest, collation = '', transactionLimit, needsKeys] = []],
   ] = await Promise.all([
     session.rows('SELECT User, Host FROM mysql.user'),
@@ -52,6 +56,8 @@ export async function describeTarget(session: SqlSession): Promise<ImportTarget>
     from("PLUGINS WHERE PLUGIN_STATUS = 'ACTIVE'", 'LOWER(PLUGIN_NAME)'),
     from("INNODB_TABLESPACES_BRIEF WHERE SPACE_TYPE = 'General'", 'NAME'),
     session.rows('SELECT 1 /*!80024 FROM performance_schema.keyring_component_status */'),
+    from('TRIGGERS', 'DISTINCT EVENT_OBJECT_SCHEMA, EVENT_OBJECT_TABLE'),
+    session.rows('SELECT @@GLOBAL.autocommit /*!80020 , @@GLOBAL.binlog_transaction_compression */'),
     session.rows(`SELECT @@max_allowed_packet, @@collation_server,
         IF(${IS_IN_GROUP}, ${TRANSACTION_LIMIT}, 0), ${IS_IN_GROUP} AND NOT
         EXISTS (SELECT 1 FROM performance_schema.session_variables WHERE VARIABLE_NAME = 'sql_generate_invisible_primary_key' AND VARIABLE_VALUE = 'ON')`),
@@ -72,7 +78,10 @@ export async function describeTarget(session: SqlSession): Promise<ImportTarget>
     plugins: plugins.flat(),
     tablespaces: tablespaces.flat(),
     hasKeyring: keyring.length > 0 || plugins.flat().some((name) => name.startsWith('keyring_')),
-    longest: Number(longest),
+    tablesWithTriggers: triggers.map((row) => row.join('.')),
+    autocommit: autocommit === '1',
+    compressesLog: compressesLog === '1',
+    longest: Math.min(Number(longest), MAX_STATEMENT_BYTES),
     transactionLimitBytes: Number(transactionLimit) || Infinity,
     needsKeys: needsKeys === '1',
   };

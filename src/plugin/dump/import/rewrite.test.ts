@@ -12,7 +12,6 @@ import { KeysAddedAfterRows } from './find-keys-added-after-rows.ts';
 import { Rewriter } from './rewrite.ts';
 
 const DESTINATION = {
-  transactionLimitBytes: 2 ** 24,
   accounts: ['app@%', 'web@%', 'root@localhost'],
   users: [{ name: 'app', owner: ['shop'] }],
 };
@@ -182,17 +181,4 @@ describe('refuses', () => {
     ['CREATE TABLE t (a INT) ENGINE=MRG_MyISAM;', /no rows of its own/],
   ] as const)
     test(JSON.stringify(dump), () => assert.rejects(sent(dump, [], 'shop'), why));
-});
-
-test("a dump tool's transaction is committed in parts, and a script's is not", async () => {
-  const script = `SET autocommit=0;\n${`INSERT INTO t VALUES ('${'x'.repeat(125_000)}');\n`.repeat(9)}COMMIT;\n`;
-  const commits = async (dump: string) => (await sent(dump)).filter(([, sql]) => sql === 'COMMIT').length;
-  assert.deepEqual([await commits(`-- phpMyAdmin SQL Dump\n${script}`), await commits(script)], [2, 1]);
-});
-
-test("a dump tool's large row gets a transaction of its own, and a script's INSERT stays whole", async () => {
-  const script = `SET autocommit=0;\nINSERT INTO t VALUES (1),('${'x'.repeat(2e6)}'),(3);\nCOMMIT;\n`;
-  const verbs = async (dump: string) => (await sent(dump)).map(([, sql]) => sql.split(' ')[0]).join(' ');
-  assert.equal(await verbs(`-- phpMyAdmin SQL Dump\n${script}`), `SET${' INSERT COMMIT'.repeat(3)}`);
-  assert.equal(await verbs(script), 'SET INSERT COMMIT');
 });

@@ -17,7 +17,6 @@ import { toText } from '../../client/sql-session.ts';
 import { ACCOUNT, ALTER_DATABASE, type Statement, tableOf } from '../parse/classify-statements.ts';
 import { withItems } from '../parse/create-table.ts';
 import { type MaskedSql, NAME, pattern } from '../parse/search-outside-quotes.ts';
-import { splitLongInsert } from '../parse/split-long-inserts.ts';
 import { errorAtLine, type StatementOrComment, TOOL_WARNING } from '../parse/split-statements.ts';
 import type { ImportMessages } from './collect-messages.ts';
 import { GeneratedColumns } from './drop-generated-column-values.ts';
@@ -44,7 +43,6 @@ export interface Destination extends DefinerContext {
   readonly database: string | undefined;
   /** The CHECK and foreign key constraints that already exist on the server. */
   readonly constraints?: readonly Constraint[];
-  readonly transactionLimitBytes: number;
 }
 
 const RESERVED_USER = new RegExp(
@@ -56,16 +54,6 @@ const ON_PROCEDURE = pattern`^\s*GRANT EXECUTE ON PROCEDURE (${NAME})\.`;
 const REPLICATION = pattern`^\s*(?:CHANGE|START|STOP|RESET) (?:MASTER|SLAVE|REPLICA|REPLICATION|BINARY LOGS|ALL SLAVES)\b`;
 const SESSION_CONTROL = /^\s*(UNLOCK|COMMIT|ROLLBACK|BEGIN|START|FLUSH)\b/i;
 const CHARACTER_SET = pattern`^\s*SET (?:NAMES|CHARACTER SET|CHARSET) (${NAME})`;
-/**
- * The amount of SQL after which the import adds a COMMIT. Rows can take several times as much space in the
- * binary log, and a group whose members have 1Gi of memory rejects transactions above 16 MiB.
- */
-const COMMIT_AFTER_BYTES = 1e6;
-/**
- * The size above which an INSERT is split, as a fraction of the transaction size limit. mysqldump's INSERTs
- * are small enough to stay whole.
- */
-const BATCH_SHARE = 1 / 16;
 
 /**
  * The SQL modes that are added to the dump's own while rows are inserted. Dumps turn strict mode off, and the
@@ -129,8 +117,6 @@ export class Rewriter {
   readonly #constraints: ConstraintNames;
   readonly #generated = new GeneratedColumns();
   #addedModes = '';
-  #usesTransactions = false;
-  #uncommitted = 0;
 
   constructor(destination: Destination, keys: KeysAddedAfterRows, messages: ImportMessages) {
     this.#destination = destination;
@@ -145,7 +131,7 @@ export class Rewriter {
     if (TOOL_WARNING.test(text)) this.#messages.add('skipped a warning of mysqldump', line);
   }
 
-  /** Returns the statements to send in place of `statement`. The list is empty if it is skipped. */
+  /** Returns the statements to send, of which the last replaces `statement`, or none if it is skipped. */
   rewrite(statement: Statement): readonly string[] {
     refuseUnsafe(statement, this.#destination.database);
     const { kind, sql, line, database } = statement;
@@ -169,8 +155,6 @@ export class Rewriter {
       report('skipped a replication command');
       return [];
     }
-    if (sql.is(/^\s*(START\s+TRANSACTION|BEGIN)\b|\bautocommit\s*=\s*(0|OFF)/i))
-      this.#usesTransactions = true;
     return [...this.#addModes(''), withMysqlCollations(this.#definition(statement, report), report).text];
   }
 
@@ -202,23 +186,7 @@ export class Rewriter {
     const sql = this.#generated.withoutValues(statement, report);
     // Do without strict mode if the rows may hold an ENUM's error value '', which strict mode rejects.
     const isStrict = this.#withoutEnum.has(tableOf(statement)) || !sql.text.includes("''");
-    const modes = this.#addModes(isStrict ? STRICT : LAX);
-    // Do not split the statements or transactions of a handwritten script, which may rely on their atomicity.
-    if (!statement.isInDump) return [...modes, sql.text];
-    const batches = splitLongInsert(sql, this.#destination.transactionLimitBytes * BATCH_SHARE);
-    if (batches.length > 1) report('split a long INSERT to keep its transactions small');
-    return [...modes, ...batches.flatMap((batch) => this.#withCommits(batch, report))];
-  }
-
-  #withCommits(rows: string, report: ReportChange): readonly string[] {
-    if (!this.#usesTransactions) return [rows];
-    // Commit before a large statement, because its row may need the whole transaction size limit.
-    const sent = this.#uncommitted > 0 && rows.length >= COMMIT_AFTER_BYTES ? ['COMMIT', rows] : [rows];
-    this.#uncommitted += rows.length;
-    if (this.#uncommitted < COMMIT_AFTER_BYTES) return sent;
-    this.#uncommitted = 0;
-    report('added a COMMIT to keep the transaction small');
-    return [...sent, 'COMMIT'];
+    return [...this.#addModes(isStrict ? STRICT : LAX), sql.text];
   }
 
   #addModes(modes: string): readonly string[] {

@@ -5,6 +5,7 @@
 
 import { quoteName } from '../../../mysql/sql/quote.ts';
 import { CommandError } from '../../client/kubectl.ts';
+import { formatBytes } from '../../client/progress.ts';
 import { type SqlSession, toText } from '../../client/sql-session.ts';
 import type { Statement } from '../parse/classify-statements.ts';
 import { errorAtLine } from '../parse/split-statements.ts';
@@ -46,10 +47,12 @@ export class StatementSender {
   readonly #messages: ImportMessages;
   readonly #unconfirmed: { readonly bytes: number; readonly settled: Promise<void> }[] = [];
   readonly #columns = new Map<string, Promise<string[][]>>();
+  readonly #transactionLimitBytes: number;
   #bytes = 0;
   #failure: CommandError | undefined;
 
-  constructor(session: SqlSession, messages: ImportMessages) {
+  constructor(session: SqlSession, messages: ImportMessages, transactionLimitBytes: number) {
+    this.#transactionLimitBytes = transactionLimitBytes;
     this.#session = session;
     this.#messages = messages;
   }
@@ -122,7 +125,9 @@ export class StatementSender {
   #fail(line: number, why: string): void {
     if (this.#failure) return;
     const advice = ADVICE[/(?:^ERROR|\(Code) (\d+)/.exec(why)?.[1] ?? ''];
+    const isOverLimit = /^ERROR (3100|3231)/.test(why) && this.#transactionLimitBytes < Infinity;
+    const limit = isOverLimit ? ` The limit is ${formatBytes(this.#transactionLimitBytes)}.` : '';
     this.line = line;
-    this.#failure = errorAtLine(line, advice ? `${why}\n${advice}` : why);
+    this.#failure = errorAtLine(line, advice ? `${why}\n${advice}${limit}` : why);
   }
 }

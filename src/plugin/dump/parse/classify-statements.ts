@@ -20,8 +20,9 @@ export interface Statement {
     | 'other';
   readonly sql: MaskedSql;
   readonly line: number;
-  /** The statement's position in the dump, from 1. Unlike the line number, it is unique. */
+  /** The statement's position in the dump, from 1. Only the parts of one INSERT share a number. */
   readonly number: number;
+  readonly part?: StatementOrComment['part'];
   /** The database that the statement names, or else the current default database. */
   readonly database: string;
   /** The name of the table or other object that the statement acts on. Empty if unknown. */
@@ -61,7 +62,7 @@ const KINDS: readonly (readonly [Statement['kind'], RegExp])[] = [
 const ASSIGNMENT = pattern`(@?[\w$]+)\s*:?=\s*((?:[^,(]|\([^)]*\))+)`;
 
 export class DumpReader {
-  readonly #splitter = new Splitter();
+  readonly #splitter: Splitter;
   /** User variables that hold an SQL mode with NO_BACKSLASH_ESCAPES. */
   readonly #savedModes = new Set<string>();
   #database: string;
@@ -73,7 +74,9 @@ export class DumpReader {
    */
   #open: 'mysqldump' | 'phpMyAdmin' | 'settings' | undefined;
 
-  constructor(database = '') {
+  /** An INSERT of more than `longestInsert` bytes may be yielded in parts. */
+  constructor(database = '', longestInsert = Infinity) {
+    this.#splitter = new Splitter(longestInsert);
     this.#database = database;
   }
 
@@ -116,7 +119,7 @@ export class DumpReader {
     }
   }
 
-  #statement({ text, line }: StatementOrComment): Statement {
+  #statement({ text, line, part }: StatementOrComment): Statement {
     const sql = new MaskedSql(text, this.#splitter.backslashEscapes);
     // Classify an INSERT by its start alone. Rows make up nearly all of a dump, and are costly to scan.
     const { kind, database, table } = classify(
@@ -129,7 +132,8 @@ export class DumpReader {
       kind,
       sql,
       line,
-      number: ++this.#count,
+      number: !part || part === 'first' ? ++this.#count : this.#count,
+      part,
       database: database || this.#database,
       table,
       isInDump: this.#open !== undefined,
@@ -165,7 +169,7 @@ function classify(sql: MaskedSql): Pick<Statement, 'kind' | 'database' | 'table'
   return { kind: 'other', database: '', table: '' };
 }
 
-export const tableOf = ({ database, table }: Statement): string =>
+export const tableOf = ({ database, table }: Pick<Statement, 'database' | 'table'>): string =>
   database ? `${database}.${table}` : table;
 
 /** Returns the offset of the column definitions in a CREATE TABLE, or undefined if it uses LIKE or SELECT. */

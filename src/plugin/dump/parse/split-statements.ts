@@ -1,10 +1,12 @@
 /**
  * Splits a dump into statements as the mysql client does. Only one statement is in memory at a time, as a
- * binary (latin1) string.
+ * binary (latin1) string. A very long INSERT is read in parts.
  */
 
 import { endOfQuoted, isQuote, LINE_COMMENT, PLAIN_COMMENT } from '../../../mysql/sql/lexer.ts';
 import { CommandError } from '../../client/kubectl.ts';
+import { takeLeadingRows } from './insert-rows.ts';
+import { MaskedSql } from './search-outside-quotes.ts';
 
 export interface StatementOrComment {
   /** `comment` is a comment between statements. A comment inside a statement stays part of its text. */
@@ -13,6 +15,11 @@ export interface StatementOrComment {
   readonly text: string;
   /** The line of the dump on which the text begins, counted from 1. */
   readonly line: number;
+  /**
+   * Set if the text is an INSERT with only some rows of the dump's statement. Only the last part has the
+   * clauses that follow the rows.
+   */
+  readonly part?: 'first' | 'middle' | 'last' | undefined;
 }
 
 export class DumpLineError extends CommandError {
@@ -26,7 +33,11 @@ export class DumpLineError extends CommandError {
 
 export const errorAtLine = (line: number, why: string): CommandError => new DumpLineError(line, why);
 
-const MAX_STATEMENT_BYTES = 256 * 2 ** 20;
+export const MAX_STATEMENT_BYTES: number = 256 * 2 ** 20;
+/** The most text to hold. The margin gives an INSERT above MAX_STATEMENT_BYTES time to be read in parts. */
+const MAX_PENDING_BYTES = MAX_STATEMENT_BYTES * 1.25;
+/** The size of the parts in which a long INSERT is read. */
+export const PART_BYTES = 1e6;
 const OPENS_COMMENT = new RegExp(`^${PLAIN_COMMENT}`);
 /** Matches mysqldump's warnings, which `2>&1` or `docker exec -t` mixes into a dump. */
 export const TOOL_WARNING =
@@ -50,15 +61,31 @@ export class Splitter {
   line = 0;
   #tokens = tokensFor(';');
   #partialLine = '';
-  #piece: { kind: StatementOrComment['kind']; text: string; line: number } | undefined;
+  #piece: { kind: StatementOrComment['kind']; text: string; line: number; part?: 'last' } | undefined;
   /** The token that opened the current quoted string or block comment, or undefined outside one. */
   #opener: string | undefined;
+  /** Where scanning has stopped in the current line. Only a very long line is scanned before its end. */
+  #position: 'start' | 'text' | 'line comment' = 'start';
+  readonly #longestInsert: number;
+  /** The amount of pending text above which to look for the next parts. */
+  #nextCut: number;
+
+  /** An INSERT of more than `longestInsert` bytes may be yielded in parts. */
+  constructor(longestInsert = Infinity) {
+    this.#longestInsert = longestInsert;
+    this.#nextCut = longestInsert;
+  }
+
+  get #pendingBytes(): number {
+    return this.#partialLine.length + (this.#piece?.text.length ?? 0);
+  }
 
   *push(chunk: Buffer): Generator<StatementOrComment> {
     for (let from = 0; from < chunk.length; ) {
+      if (this.#pendingBytes > this.#nextCut) yield* this.#cut();
       const end = chunk.indexOf(0x0a, from) + 1;
       this.#partialLine += chunk.toString('latin1', from, end || chunk.length);
-      if (this.#partialLine.length + (this.#piece?.text.length ?? 0) > MAX_STATEMENT_BYTES)
+      if (this.#pendingBytes > MAX_PENDING_BYTES)
         throw errorAtLine(
           this.#piece?.line ?? this.line + 1,
           'this statement is longer than 256 MiB, or a quote is not closed',
@@ -78,10 +105,59 @@ export class Splitter {
       );
   }
 
+  /** Yields the rows that have been read so far of a long INSERT, and frees their text. */
+  *#cut(): Generator<StatementOrComment> {
+    // Scanning can resume after a comma, because no token continues past one, unless the delimiter has it.
+    const end = this.#tokens.source.includes(',') ? 0 : this.#partialLine.lastIndexOf(',') + 1;
+    if (end > 0) yield* this.#scanTo(end);
+    const piece = this.#piece;
+    if (piece?.kind === 'statement' && (piece.part || piece.text.length > this.#longestInsert)) {
+      const { parts, rest } = takeLeadingRows(
+        new MaskedSql(piece.text, this.backslashEscapes),
+        this.#partBytes,
+      );
+      piece.text = rest;
+      for (let text = parts.shift(); text; text = parts.shift()) {
+        yield { ...piece, text, part: piece.part ? 'middle' : 'first' };
+        piece.part = 'last';
+      }
+    }
+    // The step grows with the text, so that a statement that cannot be cut is scanned only a few times.
+    const next = this.#pendingBytes * 1.2 + 2 * this.#partBytes;
+    this.#nextCut = piece?.part || this.#pendingBytes > this.#longestInsert ? next : this.#longestInsert;
+  }
+
+  get #partBytes(): number {
+    return Math.min(PART_BYTES, this.#longestInsert);
+  }
+
   *#scanLine(): Generator<StatementOrComment> {
-    const text = this.#partialLine;
-    this.#partialLine = '';
-    const line = ++this.line;
+    yield* this.#scanTo(this.#partialLine.length);
+    this.#position = 'start';
+  }
+
+  *#scanTo(end: number): Generator<StatementOrComment> {
+    const text = this.#partialLine.slice(0, end);
+    this.#partialLine = this.#partialLine.slice(end);
+    if (this.#position === 'start') {
+      this.line += 1;
+      this.#position = 'text';
+    }
+    if (this.#position === 'text') yield* this.#scan(text);
+    else if (this.#piece) this.#piece.text += text;
+    else this.#refuseLoneCr(text);
+  }
+
+  #refuseLoneCr(comment: string): void {
+    if (/\r[^\r\n]/.test(comment))
+      throw errorAtLine(
+        this.line,
+        'lines end with CR alone, so this comment would hide statements: convert them to LF',
+      );
+  }
+
+  *#scan(text: string): Generator<StatementOrComment> {
+    const { line } = this;
     let start = 0;
     for (let at = 0; at < text.length; ) {
       if (!this.#piece) {
@@ -93,11 +169,8 @@ export class Splitter {
         }
         if (!rest || this.#setsDelimiter(rest)) return;
         if (/^(--|#)/.test(rest) || TOOL_WARNING.test(rest)) {
-          if (/\r[^\r\n]/.test(rest))
-            throw errorAtLine(
-              line,
-              'lines end with CR alone, so this comment would hide statements: convert them to LF',
-            );
+          this.#refuseLoneCr(rest);
+          this.#position = 'line comment';
           return yield { kind: 'comment', text: rest, line };
         }
         this.#piece = { kind: OPENS_COMMENT.test(rest) ? 'comment' : 'statement', text: '', line };
@@ -114,8 +187,10 @@ export class Splitter {
       const token = match[0];
       at = match.index + token.length;
       if (match[1]) yield* this.#finish(text.slice(start, match.index));
-      else if (token === '#' || token === '--') break;
-      else this.#opener = token;
+      else if (token === '#' || token === '--') {
+        this.#position = 'line comment';
+        break;
+      } else this.#opener = token;
     }
     if (this.#piece) this.#piece.text += text.slice(start);
   }
@@ -138,6 +213,7 @@ export class Splitter {
   *#finish(tail: string): Generator<StatementOrComment> {
     const piece = this.#piece;
     this.#piece = undefined;
+    this.#nextCut = this.#longestInsert;
     if (piece && (piece.text || tail)) yield { ...piece, text: piece.text + tail };
   }
 }

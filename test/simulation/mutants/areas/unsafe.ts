@@ -55,11 +55,19 @@ export const unsafe: readonly Guard[] = [
   {
     name: 'import-row-fits',
     against: 'an import drops a table, and then stops at a row that is too large for the group',
-    file: 'src/plugin/dump/import/dry-run.ts',
-    find: 'longValueBytes(sql) > limit',
+    file: 'src/plugin/dump/import/plan-splits.ts',
+    find: 'largestRowBytes > limit',
     replace: 'false',
     killers: ['test/mysqld/plugin/dumps.test.ts'],
     testPattern: 'above the transaction limit',
+  },
+  {
+    name: 'import-stays-atomic',
+    against: 'an import commits a part of a transaction that is rolled back, or that changes existing rows',
+    file: 'src/plugin/dump/import/decide-split.ts',
+    find: 'if (reason) return',
+    replace: 'if (false) return',
+    killers: ['src/plugin/dump/import/plan-splits.test.ts'],
   },
   {
     name: 'import-check-harmless',

@@ -1,0 +1,135 @@
+/** Imports above a group's limits, which are lowered for them. dumps.test.ts runs these tests on its group. */
+import assert from 'node:assert/strict';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { after, beforeEach, test } from 'node:test';
+import { gzipSync } from 'node:zlib';
+import { layoutOf } from '../../../src/plugin/dump/import/estimate-log-size.ts';
+import { measureInsert } from '../../../src/plugin/dump/import/measure-insert.ts';
+import { MaskedSql } from '../../../src/plugin/dump/parse/search-outside-quotes.ts';
+import { dumpFixture, exits } from '../../support/plugin.ts';
+import type { PluginGroup } from '../support/plugin-group.ts';
+
+const many = (count: number, row: (id: number) => string): string[] =>
+  Array.from({ length: count }, (_, at) => row(at + 1));
+
+const exportOf = async (tool: string): Promise<string> =>
+  (await readFile(dumpFixture(tool), 'utf8')).replace(/^.*\(1000,.*\n/m, (line) =>
+    many(2_000, (id) => line.replace('1000', `${1000 + id}`)).join(''),
+  );
+
+/** `replicated` runs a query on the secondary, once that has caught up. */
+export function testLargeImports(
+  group: () => PluginGroup,
+  replicated: (query: string) => Promise<unknown[][]>,
+): void {
+  const sql = (...statements: string[]) => group().primary.sql('USE desktop', ...statements);
+  const setLimits = (transaction: number | string, packet: number | string) =>
+    group().primary.sql(
+      `SET GLOBAL group_replication_transaction_size_limit = ${transaction}, GLOBAL max_allowed_packet = ${packet}`,
+    );
+  const load = (input: string | Buffer, ...flags: string[]) =>
+    group().plugin(['import', 'db', '-', '--database=desktop', ...flags], input);
+  const values = async (list: string, table: string) =>
+    (await replicated(`SELECT CONCAT_WS(' ', ${list}) FROM desktop.${table}`)).join();
+  const assertPlaces = async () =>
+    assert.equal(
+      await values("COUNT(*), SUM(name = 'it''s à 商),(;'), SUM(ST_Y(spot))", 'places'),
+      '2001 2000 4000',
+    );
+  async function assertRefused(input: string, why: RegExp): Promise<void> {
+    const before = await sql('SELECT @@gtid_executed');
+    await exits(1, load(input), why);
+    assert.deepEqual(await sql('SELECT @@gtid_executed'), before);
+  }
+
+  beforeEach(async () => {
+    await group().primary.sql('DROP DATABASE IF EXISTS desktop', 'CREATE DATABASE desktop');
+    await setLimits(80_000, 65_536);
+  });
+  after(async () => {
+    await setLimits('DEFAULT', 'DEFAULT');
+    await sql('DROP DATABASE desktop');
+  });
+
+  test("Navicat's export replaces a table, from a file that Windows has saved", async () => {
+    await sql('CREATE TABLE places (id INT PRIMARY KEY)', 'INSERT INTO places VALUES (7)');
+    const file = join(group().folder, 'navicat.sql');
+    await writeFile(file, `\ufeff${(await exportOf('navicat')).replaceAll('\n', '\r\n')}`);
+    await exits(0, group().plugin(['import', 'db', file, '--database=desktop']), /added a COMMIT/);
+    await assertPlaces();
+  });
+
+  test("TablePlus's export loads from gzip, and DBeaver's rows load into an empty table", async () => {
+    await exits(0, load(gzipSync(await exportOf('tableplus'))), /split a long INSERT/);
+    await assertPlaces();
+    await sql('TRUNCATE places');
+    await exits(0, load(await exportOf('dbeaver')), /Imported 1 statement /);
+    await assertPlaces();
+  });
+
+  test("HeidiSQL's export loads, and is refused once its DELETE would exceed the limit", async () => {
+    await exits(0, load(await exportOf('heidisql')));
+    await assertPlaces();
+    await assertRefused(
+      await exportOf('heidisql'),
+      /deleting the rows of desktop.places takes at least \d+ kB.* 80 kB.*TRUNCATE/,
+    );
+  });
+
+  test('a transaction on existing rows is refused with its size, and is split on request', async () => {
+    await sql('CREATE TABLE t (id BIGINT PRIMARY KEY, n BIGINT)', 'INSERT INTO t VALUES (1, 100)');
+    const rows = many(4_000, (id) => `(${id},1)`);
+    const script = `CREATE TABLE early (id INT PRIMARY KEY); SET autocommit = 0; LOCK TABLES t WRITE;
+      INSERT IGNORE INTO t VALUES ${rows};
+      REPLACE INTO t VALUES ${many(4_000, (id) => `(${id + 1},2)`)};
+      INSERT INTO t VALUES ${many(5, () => `${rows}`)} ON DUPLICATE KEY UPDATE n = n + VALUES(n);
+      UNLOCK TABLES;`;
+    await assertRefused(
+      script,
+      /line 2: this transaction takes at least \d+ kB.* 80 kB.*desktop.t holds other rows.*--split-transactions/,
+    );
+    await exits(0, load(script, '--split-transactions'));
+    assert.equal(await values('COUNT(*), SUM(n), MAX(n)', 't'), '4001 28100 105');
+  });
+
+  test('a script keeps its LAST_INSERT_ID(), its rollbacks and its atomic transaction', async () => {
+    const tiny = (count: number) => `INSERT INTO t VALUES ${many(count, () => '()')}`;
+    const script = `CREATE TABLE t (id SERIAL, v CHAR(50) DEFAULT '${'x'.repeat(50)}');
+      CREATE TABLE seen (id SERIAL, last INT);
+      INSERT INTO seen VALUES (); ${tiny(2_000)}; UPDATE seen SET last = LAST_INSERT_ID();
+      INSERT INTO t (id) VALUES ${many(2_000, (id) => `(${100_000 + id})`)};
+      INSERT INTO seen (last) VALUES (LAST_INSERT_ID());
+      BEGIN; ${tiny(2_000)}; ROLLBACK;
+      BEGIN; ${tiny(1)}; SAVEPOINT s; ${tiny(2_000)}; ROLLBACK TO s; COMMIT;
+      BEGIN; ${tiny(300)}; INSERT INTO t (id) VALUES (100001); COMMIT;`;
+    await exits(1, load(script), /split a long INSERT.*line 8: ERROR 1062/s);
+    assert.equal(await values('COUNT(*)', 't'), '4001');
+    const first = await values('MIN(id)', 't');
+    assert.equal(await values('last', 'seen'), `${first},${first}`);
+  });
+
+  test('the size that the group counts lies between the two estimates', async () => {
+    for (const [columns, row] of [
+      ['v TINYINT', 'NULL'],
+      ['a BIGINT UNIQUE, b BIGINT UNIQUE, c DECIMAL(65,30), d BINARY(200)', "#,#,1,'a'"],
+      ["a DATETIME, b ENUM('a long member'), c BIT(9)", "'2020-01-01 10:00:00','a long member',b'1'"],
+      ['a TEXT, b BLOB', `'${"it\\'s 商".repeat(50)}',0x${'ab'.repeat(200)}`],
+      ['v TEXT CHARSET latin1', `'${'€'.repeat(200)}'`],
+      ['v TEXT CHARSET utf32', `'${'a'.repeat(200)}'`],
+      ['v JSON', `'[${many(100, () => '{},1.5')}]'`],
+      ['v LINESTRING', `ST_GeomFromText('LINESTRING(${many(50, () => '1 2')})')`],
+      ['a TEXT, b TEXT AS (UPPER(a))', `'${'a'.repeat(3_000)}',DEFAULT`],
+    ] as const) {
+      const create = `CREATE TABLE t (id INT PRIMARY KEY, ${columns})`;
+      const insert = `INSERT INTO t VALUES ${many(300, (id) => `(#,${row})`.replaceAll('#', `${id}`))}`;
+      const bytes = new MaskedSql(Buffer.from(insert).toString('latin1'));
+      const { low, high } = measureInsert(bytes, layoutOf(new MaskedSql(create))) ?? assert.fail();
+      await sql('DROP TABLE IF EXISTS t', create);
+      await setLimits(Math.floor(low), 'DEFAULT');
+      await assert.rejects(sql(insert), { errno: 3100 }, columns);
+      await setLimits(Math.ceil(high), 'DEFAULT');
+      await assert.doesNotReject(sql(insert), columns);
+    }
+  });
+}
