@@ -129,14 +129,8 @@ async function measure(
   };
 
   const pods: Pod[] = [];
-  for (const [ordinal, group] of groups.entries()) {
-    const pod = await machine.prepared(ordinal);
-    pod.cgroup = group;
-    pod.variables = AGENT_SHARE;
-    pod.start();
-    await answers(pod);
-    pods.push(pod);
-  }
+  for (const [ordinal, group] of groups.entries())
+    pods.push(await startIn(group, await machine.prepared(ordinal), standalone));
   const [primary, donor, cloned] = pods as [Pod, Pod, Pod];
   const members = membersOf(...pods);
   await members.bootstrap(
@@ -208,6 +202,15 @@ async function measure(
     await members.join(pod.member, ACCESS, [primary.member, donor.member], signal);
     await online(pod);
   }
+}
+
+async function startIn(cgroup: Cgroup, pod: Pod, standalone: boolean): Promise<Pod> {
+  pod.cgroup = cgroup;
+  pod.variables = AGENT_SHARE;
+  if (standalone) await pod.expectStandalone();
+  pod.start();
+  await answers(pod);
+  return pod;
 }
 
 const caughtUp = (pod: Pod) => pod.sql("SET group_replication_consistency = 'BEFORE'", 'SELECT 1 FROM app.n');

@@ -1,5 +1,6 @@
 /** What `bench:sql` compares: servers with MySQL's defaults, and members as their pods run them. All begin with a copy of the same data. */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { scriptKeys } from '../../src/controller/desired/config-map-scripts.ts';
@@ -120,6 +121,8 @@ export interface MemberOptions {
   readonly size: number;
   /** MiB. */
   readonly limit?: number;
+  /** MiB that are taken from the limit once the members have sized themselves. */
+  readonly taken?: number;
   readonly config?: Readonly<Record<string, string>>;
   readonly env?: NodeJS.ProcessEnv;
   /** The folder of another commit, whose scripts and agent they run. */
@@ -132,9 +135,15 @@ async function runFrom(checkout: string, pod: Pod): Promise<void> {
     await writeFile(join(pod.folder, 'config', key), text);
 }
 
+/** Drops a folder's files from the page cache. A member could otherwise use pages that are charged to this process. */
+function dropFromPageCache(folder: string): void {
+  execFileSync('sync', ['--file-system', folder]);
+  execFileSync('find', [folder, ...'-type f -exec dd if={} iflag=nocache count=0 status=none ;'.split(' ')]);
+}
+
 export async function members(
   { machine, data, cleanup }: Bench,
-  { size, limit, config = {}, env, checkout }: MemberOptions,
+  { size, limit, taken = 0, config = {}, env, checkout }: MemberOptions,
 ): Promise<Ports> {
   const pods: Pod[] = [];
   for (let ordinal = 0; ordinal < size; ordinal += 1) {
@@ -146,6 +155,8 @@ export async function members(
       await eventually('its processes are gone', 30, async () => pod.cgroup?.[Symbol.dispose]() ?? true);
     });
     await pod.prepare(data);
+    dropFromPageCache(pod.data);
+    if (size === 1) await pod.expectStandalone();
     if (checkout) await runFrom(checkout, pod);
     await pod.configure(config);
     await writeFile(join(pod.folder, 'config', 'storage'), storageSettings(VOLUME_BYTES, undefined, config));
@@ -174,5 +185,6 @@ export async function members(
     await orders.join(member, ACCESS, [primary.member], signal);
     await online(port, member.ordinal + 1);
   }
+  if (limit) for (const pod of pods) pod.cgroup?.setLimit(limit - AGENT_MIB - taken);
   return pods.map(({ port }) => port);
 }

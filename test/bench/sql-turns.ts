@@ -5,6 +5,7 @@ import { type Ports, sqlOn } from './sql-servers.ts';
 
 export interface Plan {
   readonly rows: number;
+  readonly workloads: readonly (keyof typeof WORKLOADS)[];
   readonly turns: number;
   readonly seconds: number;
 }
@@ -36,10 +37,11 @@ async function warmUp(port: number): Promise<void> {
 /** Prints a line for each workload and contender. Ratios are to the first one, turn by turn. */
 export async function compare(contenders: Readonly<Record<string, Ports>>, plan: Plan): Promise<void> {
   await Promise.all(Object.values(contenders).flat().map(warmUp));
-  for (const [workload, args] of Object.entries(WORKLOADS)) {
+  for (const workload of plan.workloads) {
+    const args = WORKLOADS[workload];
     console.error(`… ${workload}`);
     const all = Object.entries(contenders).map(([name, ports]) => ({ name, ports, rates: [] as number[] }));
-    for (const { ports } of all) await turn(ports, args, { ...plan, seconds: 1 });
+    for (const { ports } of all) await turn(ports, args, plan);
     for (let done = 0; done < plan.turns; done += 1)
       for (const { ports, rates } of done % 2 ? all.toReversed() : all)
         rates.push(await turn(ports, args, plan));

@@ -4,7 +4,7 @@ import { noCgroup } from '../mysqld/support/cgroup.ts';
 import { Machine } from '../mysqld/support/group.ts';
 import { INSTALLED, noMysqld } from '../mysqld/support/installation.ts';
 import { checkOut, FIRST_RELEASE_OF } from '../support/release.ts';
-import { noSysbench } from '../support/sysbench.ts';
+import { noSysbench, WORKLOADS } from '../support/sysbench.ts';
 import { type Bench, defaultGroup, loadedData, members, plainServer } from './sql-servers.ts';
 import { compare } from './sql-turns.ts';
 
@@ -19,6 +19,9 @@ log at each commit. Needs 12 GB of memory at the default sizes.
   --size 1|3           only this comparison
   --only sizing        short for --against ${SIZING.against} --limit ${SIZING.limit}
   --against COMMIT     instead: members against those with the scripts and the agent of that commit
+  --against-config NAME=VALUE,…  instead: members against those with this spec.config
+  --workloads NAME,…   of ${Object.keys(WORKLOADS).join(', ')} (the first two)
+  --taken MIB          memory that the members cannot use, as when Group Replication's message cache has filled (0)
   --limit MIB          memory limit of the members (4096)
   --config NAME=VALUE,…  spec.config of the members
   --timer-slack NS     of the members, in place of their default
@@ -31,6 +34,9 @@ const OPTIONS = {
   size: { type: 'string' },
   only: { type: 'string' },
   against: { type: 'string' },
+  'against-config': { type: 'string' },
+  workloads: { type: 'string', default: 'singleCommits,readWrite' },
+  taken: { type: 'string', default: '0' },
   limit: { type: 'string', default: '4096' },
   config: { type: 'string' },
   'timer-slack': { type: 'string' },
@@ -38,20 +44,36 @@ const OPTIONS = {
   seconds: { type: 'string', default: '3' },
 } as const;
 
+const configOf = (pairs: string | undefined) =>
+  Object.fromEntries(pairs?.split(',').map((pair) => pair.split('=')) ?? []);
+
+function workloadOf(name: string): keyof typeof WORKLOADS {
+  if (Object.hasOwn(WORKLOADS, name)) return name as keyof typeof WORKLOADS;
+  throw new Misused(`--workloads knows ${Object.keys(WORKLOADS).join(', ')}, not ${name}`);
+}
+
 async function main(given: Values<typeof OPTIONS>): Promise<void> {
   if (given.only !== undefined && given.only !== 'sizing')
     throw new Misused(`--only knows sizing, not ${given.only}`);
   const values = given.only ? { ...given, ...SIZING } : given;
   const sizes = values.rows.split(',').map((rows) => wholeNumber('rows', rows));
   const limit = wholeNumber('limit', values.limit);
-  const plan = { turns: wholeNumber('turns', values.turns), seconds: wholeNumber('seconds', values.seconds) };
+  const taken = wholeNumber('taken', values.taken, 0);
+  const plan = {
+    workloads: values.workloads.split(',').map(workloadOf),
+    turns: wholeNumber('turns', values.turns),
+    seconds: wholeNumber('seconds', values.seconds),
+  };
   const tuning = {
-    config: Object.fromEntries(values.config?.split(',').map((pair) => pair.split('=')) ?? []),
+    taken,
+    config: configOf(values.config),
     env: { TIMER_SLACK: values['timer-slack'] },
   };
   const checkout = values.against && checkOut(values.against);
-  const commits = (size: number) => async (bench: Bench) => ({
-    [`size ${size}, ${values.against}`]: await members(bench, { size, limit, checkout }),
+  const baseline = values.against ?? values['against-config'];
+  const config = configOf(values['against-config']);
+  const againstMembers = (size: number) => async (bench: Bench) => ({
+    [`size ${size}, ${baseline}`]: await members(bench, { size, limit, taken, config, checkout }),
     [`size ${size}`]: await members(bench, { size, limit, ...tuning }),
   });
   const againstDefaults = {
@@ -65,16 +87,16 @@ async function main(given: Values<typeof OPTIONS>): Promise<void> {
       'size 3': await members(bench, { size: 3, limit, ...tuning }),
     }),
   };
-  const comparisons = Object.entries(checkout ? { 1: commits(1), 3: commits(3) } : againstDefaults).filter(
-    ([size]) => size === (values.size ?? size),
-  );
+  const comparisons = Object.entries(
+    baseline ? { 1: againstMembers(1), 3: againstMembers(3) } : againstDefaults,
+  ).filter(([size]) => size === (values.size ?? size));
   if (comparisons.length === 0) throw new Misused(`--size is 1 or 3, not ${values.size}`);
   const lacking = noMysqld || noSysbench || noCgroup;
   if (lacking) throw new Misused(lacking);
   console.log(`MySQL ${INSTALLED?.version}`);
   for (const rows of sizes) {
     console.error(`… loading ${rows} rows`);
-    await using machine = await Machine.create();
+    await using machine = await Machine.onDisk();
     const data = await loadedData(machine, rows);
     for (const [, start] of comparisons) {
       await using cleanup = new AsyncDisposableStack();

@@ -11,6 +11,7 @@ export const TABLES = 2;
 export const WORKLOADS = {
   singleCommits: ['oltp_update_non_index', '--threads=1'],
   readWrite: ['oltp_read_write', '--threads=8'],
+  readOnly: ['oltp_read_only', '--threads=4'],
 } as const;
 
 export async function sysbench(

@@ -22,6 +22,11 @@ export class Cgroup implements Disposable {
     mkdirSync(this.#folder);
     if (V1) mkdirSync(this.mount);
     if (V1) symlinkSync(this.#folder, join(this.mount, 'memory'));
+    this.setLimit(limit);
+  }
+
+  /** `limit` in MiB. */
+  setLimit(limit: number): void {
     writeFileSync(join(this.#folder, V1 ? 'memory.limit_in_bytes' : 'memory.max'), `${limit * MIB}`);
   }
 

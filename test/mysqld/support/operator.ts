@@ -105,6 +105,7 @@ function onRealServers(pods: readonly Pod[], front: Front): Members {
   const real = (member: Member): Member => ({
     ...podOf(member).member,
     ...(member.isAdminPortClosed && { isAdminPortClosed: true }),
+    ...(member.isGrowingIntoGroup && { isGrowingIntoGroup: true }),
   });
   const through = (side: 'inside' | 'outside') =>
     new MysqlMembers({

@@ -241,6 +241,11 @@ export class Pod {
     });
   }
 
+  /** Adds the key `standalone` to the ConfigMap, as for a Mysql that has never had more than one member. */
+  expectStandalone(): Promise<void> {
+    return this.#mount({ standalone: 'on' });
+  }
+
   /** The key `member-comparison` of the ConfigMap. */
   requestComparison(comparison: string): Promise<void> {
     return this.#mount({ 'member-comparison': comparison });
