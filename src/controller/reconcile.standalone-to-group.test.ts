@@ -119,3 +119,14 @@ test('a reconciler that was away during the attempt makes the next one at once',
   stage.advance(5 * MINUTE);
   assert.equal((await stage.converged()).state, 'Healthy');
 });
+
+test('the ConfigMap asks for the buffer pool of a standalone member only until the first group', async () => {
+  await using stage = await aConvergedStage({ size: 1 });
+  const keys = [];
+  for (const size of [0, 1, 3, 1]) {
+    stage.apply({ size });
+    await stage.converged();
+    keys.push(stage.live('ConfigMap', 'db-config').data.standalone);
+  }
+  assert.deepEqual(keys, ['on', 'on', undefined, undefined]);
+});

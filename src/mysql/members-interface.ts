@@ -41,6 +41,11 @@ export interface Member {
    * (pooler/announce-switchover.ts).
    */
   readonly announceOn?: Member;
+  /**
+   * True if this standalone member leaves in order to start a group. `leave` then first shrinks its buffer
+   * pool, and lets it serve until that has finished, so the command may have to be repeated.
+   */
+  readonly isGrowingIntoGroup?: true;
 }
 
 /** The credentials for connecting to one Mysql's members, from its Secrets. They must never be logged. */

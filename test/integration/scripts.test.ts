@@ -275,6 +275,30 @@ describe('memory.sh', () => {
     assert.equal((await sizes(2_048, {}, 'MYSQLD_VERSION=8.0.27'))[0], '512M');
   });
 
+  const standalonePool = async (mib: number, config: Config = {}, first = ': >"$CONFIG/standalone"') => {
+    const command = `${first}; memory_options >/dev/null; standalone_option || :`;
+    return (await printed(command, 'memory.max', `${mib * 2 ** 20}`, config)).trim().split('=')[1];
+  };
+
+  test("gives a standalone member the message cache's memory, as far as its limit has that", async () => {
+    const pools = await Promise.all(
+      [512, 768, 1_024, 2_048, 4_096, 8_192, 65_536].map((mib) => standalonePool(mib)),
+    );
+    assert.deepEqual(pools, ['64M', '224M', '384M', '960M', '2112M', '4672M', '43648M']);
+    assert.equal(await standalonePool(1_024, {}, ':'), undefined);
+  });
+
+  test('leaves that memory to the settings of spec.config that may need it', async () => {
+    for (const name of [
+      'innodb-buffer-pool-size',
+      'max_connections',
+      'sort_buffer_size',
+      'connection_memory_limit',
+    ])
+      assert.equal(await standalonePool(1_024, { [name]: 300 }), undefined, name);
+    assert.equal(await standalonePool(1_024, { wait_timeout: 60 }), '384M');
+  });
+
   test('limits a transaction to 1/64 of the memory, and to the default of MySQL', async () => {
     for (const [gib, limit] of [
       [1, '16M'],

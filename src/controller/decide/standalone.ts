@@ -74,7 +74,12 @@ export const convertingStandaloneToGroup: Rule = (facts) => {
   return (
     abandoningOnReadOnlyTimeout(facts) ?? {
       ...starting,
-      actions: [{ do: 'leave', member: withPoolerAnnouncement(facts, primary.member) }],
+      actions: [
+        {
+          do: 'leave',
+          member: { ...withPoolerAnnouncement(facts, primary.member), isGrowingIntoGroup: true },
+        },
+      ],
     }
   );
 };

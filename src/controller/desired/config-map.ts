@@ -21,6 +21,13 @@ import type { DesiredSettings } from './operator-settings-types.ts';
 import { ownedMetadata } from './owner-references.ts';
 import { bytesOf, largest } from './volume-size.ts';
 
+/**
+ * True if the member is expected to run without a group at its next start, and so gets a larger buffer pool
+ * (scripts/lib/memory.sh). A wrong expectation is safe, because every start of a group shrinks that pool.
+ */
+const staysStandalone = ({ spec, status }: Mysql): boolean =>
+  spec.size <= 1 && (!status?.bootstrap || status.bootstrap.standalone === true);
+
 export function configMap(
   mysql: Mysql,
   liveGroupName: string | undefined,
@@ -52,6 +59,7 @@ export function configMap(
       // count rather than spec.size: during a scale-down, a member that is about to leave would otherwise be
       // counted in place of one that must still join.
       ...(follow && { ...follow, [REPLICAS_KEY]: `${replicas}` }),
+      ...(!follow && staysStandalone(mysql) && { standalone: 'on' }),
       ...(comparison && { 'member-comparison': comparison }),
       ...(gracePeriod !== undefined && { [GRACE_PERIOD_KEY]: `${gracePeriod}` }),
       ...(mysql.spec.replication && { [REPLICATION_KEY]: replicationSettings.write(mysql.spec.replication) }),

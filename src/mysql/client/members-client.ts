@@ -26,6 +26,7 @@ import {
   endpoint,
 } from '../group/replicate-on-admin-port.ts';
 import { isStandalone, startStandalone, stopStandalone } from '../group/standalone.ts';
+import { isResizingBufferPool, shrinkBufferPoolForGroup } from '../group/standalone-buffer-pool.ts';
 import { JOIN_OR_LEAVE, START, STOP } from '../group/start-stop-sql.ts';
 import { readLongHeldLocks } from '../locks/find-locks-blocking-account-changes.ts';
 import type {
@@ -286,6 +287,10 @@ export class MysqlMembers implements Members {
 
   leave(member: Member, access: Access, signal: AbortSignal): Promise<void> {
     return this.#command('leave', member, access, signal, async (session) => {
+      if (member.isGrowingIntoGroup) {
+        await shrinkBufferPoolForGroup(session);
+        if (await isResizingBufferPool(session)) return;
+      }
       using _ = await this.#announce(member, access);
       if (await isStandalone(session)) await stopStandalone(session);
       else await session.server.query(`SET ${lockTimeoutFor('stopMember')}`);
@@ -488,6 +493,9 @@ export class MysqlMembers implements Members {
     return this.#command(command, member, access, signal, async (session) => {
       await this.#reserveDigests(member, access);
       if (await hasStarted(session)) return;
+      // A server can start with the standalone size although it belongs to a group, because the kubelet
+      // updates the mounted ConfigMap with a delay.
+      if (kind === 'group') await shrinkBufferPoolForGroup(session);
       await session.server.query(`SET ${lockTimeoutFor('startMember')}`);
       await recordingFailure(session, kind, hasStarted, () => work(session));
     });

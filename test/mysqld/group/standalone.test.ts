@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { eventually } from '../../support/eventually.ts';
 import { contentOf } from '../support/content.ts';
+import { select } from '../support/defaults.ts';
 import { answers, Machine, stateOf } from '../support/group.ts';
 import { noMysqld, without } from '../support/installation.ts';
 import { type Operator, operatorOf } from '../support/operator.ts';
@@ -15,13 +16,16 @@ describe('a Mysql that is created with one member', { skip: noMysqld || without(
   let first: Pod;
   let second: Pod;
   let operator: Operator;
+  const poolMib = () => select(first, '@@innodb_buffer_pool_size >> 20');
   const INSERT = 'INSERT INTO app.shelf (book) SELECT COUNT(*) FROM app.shelf';
 
   before(async () => {
     machine = await Machine.create();
     [first, second] = await Promise.all([machine.prepared(0), machine.started(1)]);
     first.settings = ['loose_group_replication_transaction_size_limit = 100000'];
-    first.start('run.sh', { TICK_SECONDS: '0.2' });
+    await writeFile(join(first.folder, 'memory.max'), `${2 ** 30}`);
+    await first.expectStandalone();
+    first.start('run.sh', { TICK_SECONDS: '0.2', CGROUP: first.folder });
     await answers(first);
     operator = operatorOf([first, second]);
     operator.apply({}, { size: 1 });
@@ -64,10 +68,41 @@ describe('a Mysql that is created with one member', { skip: noMysqld || without(
     await eventually('the password is back', 60, () => first.sql(INSERT));
   });
 
-  test('grows once the table has a key, with the rows that were written without one', async () => {
+  test('shrinks its buffer pool for the group, and keeps serving until that has finished', async () => {
+    assert.equal(await poolMib(), 384);
+    await first.sql(
+      'CREATE TABLE app.pages (id SERIAL PRIMARY KEY, v VARBINARY(7000))',
+      "INSERT INTO app.pages (v) VALUES (REPEAT('x', 7000))",
+      ...Array(13).fill('INSERT INTO app.pages (v) SELECT v FROM app.pages'),
+    );
+    // InnoDB keeps row locks in the buffer pool, and cannot free their pages until the transaction ends.
+    const holder = await first.connect();
+    await holder.query('BEGIN');
+    await holder.query('SELECT MAX(v) FROM app.pages FOR UPDATE');
     await first.sql('ALTER TABLE app.shelf ADD PRIMARY KEY (book)');
+    await eventually('the pool begins to shrink', 60, async () => {
+      await operator.reconcile(operator.ports());
+      return (await poolMib()) === 64;
+    });
+    await operator.reconcile(operator.ports());
+    assert.equal(await stateOf(first), 'OFFLINE');
+    await holder.query('DROP TABLE app.pages');
+    holder.destroy();
+  });
+
+  test('grows once the table has a key, with the rows that were written without one', async () => {
     assert.match(String((await operator.until('Healthy')).message), /^2 members are ONLINE/);
     assert.deepEqual(await contentOf(second), await contentOf(first));
     assert.deepEqual(await second.sql('SELECT COUNT(*) AS books FROM app.shelf'), [{ books: 4 }]);
+  });
+
+  test('shrinks its buffer pool again if it restarts with an outdated ConfigMap', async () => {
+    const pid = await first.mysqldPid();
+    await first.sql('RESTART');
+    await eventually('it restarts', 60, async () => (await first.mysqldPid()) !== pid);
+    await answers(first);
+    assert.equal(await poolMib(), 384);
+    await operator.until('Healthy');
+    assert.equal(await poolMib(), 64);
   });
 });

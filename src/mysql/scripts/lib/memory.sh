@@ -31,19 +31,24 @@ configured() {
   [ -e "$file" ] || file=$CONFIG/my.cnf
   [[ $(<"$file") =~ '# spec'.*$'\n'(loose_)?$1 ]]
 }
+# True if spec.config has a setting that can make the server use more memory outside its buffer pool.
+configures_memory() {
+  configured '[a-z_]*(buffer_size|cache|max_ram|table_size|allowed_packet|size_limit|workers|performance_schema)'
+}
 # server_mib LIMIT_MIB CONNECTIONS: Prints the MiB to reserve for the base memory use of mysqld. For limits
 # from 2 to 4 GiB the reserve is smaller, but only if spec.config keeps the settings with which it was
 # measured.
 server_mib() {
   local tight=$(($1 < 2048 ? 750 : $1 / 16 + 694)) ample=$(($1 < 2048 ? 750 : 950))
-  if ! can_limit_sessions || configured '[a-z_]*(buffer_size|cache|max_ram|table_size|allowed_packet|size_limit|workers|performance_schema)'; then
+  if ! can_limit_sessions || configures_memory; then
     tight=$ample
   elif configured 'max_connections = ([1-9][0-9]{0,5})' && [ "${BASH_REMATCH[2]}" -gt "$2" ]; then
     tight=$((tight + (BASH_REMATCH[2] - $2) * 3 / 2))
   fi
   between 0 "$ample" "$tight"
 }
-# Prints the memory settings for my.cnf, or nothing if the container has no limit. Needs versions.sh.
+# Prints the memory settings for my.cnf, or nothing if the container has no limit. Also sets
+# standalone_mib for standalone_option. Needs versions.sh.
 memory_options() {
   local limit mib cache connections others pool name transaction
   limit=$(memory_limit); [ -n "$limit" ] || return 0
@@ -64,6 +69,13 @@ memory_options() {
   # InnoDB would round the pool up by as much as 1 GiB.
   echo "innodb_buffer_pool_chunk_size = $((pool / 64))M"
   echo "innodb_buffer_pool_size = $((pool / 64 * 64))M"
+  # A standalone member adds most of the message cache's memory to its buffer pool. Limits below 1 GiB have
+  # only a part of that memory, and 512 MiB has none.
+  standalone_mib=$((pool / 64 * 64 + $(between 0 $((cache * 4)) $((mib - 512))) * 5 / 8))
+  standalone_mib=$(between 64 $((mib / 96 * 64)) "$standalone_mib")
+  # Read data files through the kernel's page cache, which uses the memory that is reserved for peaks and
+  # gives it back on demand. From 16 GiB, the buffer pool is the larger cache, and would hold the same pages.
+  [ "$mib" -ge 16384 ] || echo 'innodb_flush_method = fsync'
   # Split large messages into small fragments, which are freed one by one and can reuse the memory of other
   # messages. Without preemptive garbage collection, certification keeps 100 bytes for each row written in the
   # last few minutes (src/mysql/group/certification-gc.ts).
@@ -104,6 +116,14 @@ memory_options() {
   echo 'performance_schema_digests_size = 1000'
   echo 'loose_performance_schema_error_size = 0'
   for name in accounts users; do echo "performance_schema_${name}_size = 20"; done
+}
+# Prints the command-line option for the larger buffer pool of a standalone member, unless spec.config may
+# have another use for that memory. my.cnf keeps the size for a group, to which the reconciler shrinks the
+# pool before it starts one (src/mysql/group/standalone-buffer-pool.ts).
+standalone_option() {
+  [ -e "$CONFIG/standalone" ] && can_clone && ! configures_memory &&
+    ! configured '(innodb_(buffer_pool|dedicated)|max_connections|connection_memory)' &&
+    echo "${standalone_mib:+--innodb-buffer-pool-size=${standalone_mib}M}"
 }
 # Makes the allocator return freed memory to the kernel. By default, glibc keeps freed blocks of up to 32 MiB,
 # in eight arenas for each core of the node. Some MySQL builds use tcmalloc instead.

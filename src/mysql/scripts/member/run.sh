@@ -49,7 +49,8 @@ write_config() {
   echo "!include $RUN/shared.cnf"
 }
 start_mysqld() {
-  set --
+  # shellcheck disable=SC2046 # The output is one word or none.
+  set -- $(standalone_option)
   upgrading=''
   if at_least 8.0.0 && holds_57_data; then
     # Shut down as soon as the data of 5.7 is upgraded. The upgrading start cannot load the clone plugin,
