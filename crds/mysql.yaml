@@ -211,6 +211,14 @@ spec:
                             isQuantity(self['cpu']) && !self['cpu'].endsWith('i') && !self['cpu'].endsWith('M') && !self['cpu'].endsWith('G')
                           message: "cpu is a number of cores or thousandths of a core: write it as in 2 or 500m"
                     limits: *quantities
+                components:
+                  type: array
+                  description: >-
+                    The MySQL components of every member, without the prefix component_, for example query_attributes. A change takes a
+                    rolling update. If this is set, members uninstall all others when they start. classic_hashing, which has MD5() and SHA1()
+                    from MySQL 9.6 on, need not be listed.
+                  maxItems: 32
+                  items: { type: string, maxLength: 64, pattern: "^[a-z0-9_]+$" }
                 config:
                   type: object
                   description: >-
@@ -1056,7 +1064,7 @@ spec:
                         type: array
                         description: >-
                           Features that the member lacks until its pod restarts (MemorySettings, AdminInterface) or the whole group restarts
-                          (PreemptiveGarbageCollection).
+                          (PreemptiveGarbageCollection). ClassicHashing comes with the next rolling restart.
                         items: { type: string }
                       lacksAdminInterface: { type: boolean, description: "True if clients that use up all connections can lock the operator or other members out of this member. Either its pod is from an earlier release, or port 33062 was closed when it joined. Never set before MySQL 8.0.27." }
                       crashed: { type: boolean, description: "Internal. True if the member's server started and then exited, so its log has the cause." }
@@ -1411,6 +1419,12 @@ spec:
                       description: Members that were scaled away during the last comparison and have a volume. They are compared when they return.
                       items: { type: string }
                     backupAfter: { type: string, format: date-time, description: A backup from before this time may lack the unlogged writes. }
+                classicHashingUses:
+                  type: array
+                  description: >-
+                    Up to ten columns, indexes and checks that use MD5() or SHA1(). While there are any, an upgrade to MySQL 9.6 or later is
+                    refused. Set from MySQL 8.4 on.
+                  items: { type: string }
                 differingTables:
                   type: array
                   description: The last comparison of the members' tables, for as long as they differ.

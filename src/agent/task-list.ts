@@ -26,6 +26,7 @@ import { peersPort } from './adapters/legacy/sync-time-zones-and-function-trust.
 import { pacingPort } from './adapters/loop-pacing-queries.ts';
 import { peerReachabilityPort } from './adapters/peer-reachability.ts';
 import { notifyPort } from './adapters/post-cloudevent.ts';
+import { componentsPort } from './adapters/read-components.ts';
 import { tlsPort } from './adapters/reload-tls-certificate.ts';
 import { roleLabelsPort } from './adapters/role-label-requests.ts';
 import type { PodContext } from './adapters/shared-dependencies.ts';
@@ -35,6 +36,7 @@ import { storagePort, storageTiming } from './adapters/storage/measure-volume-an
 import { queryLogsPort } from './adapters/storage/rotate-query-logs.ts';
 import { handoverPort } from './adapters/switchover-before-stop.ts';
 import { fullTextPort } from './adapters/tables/find-crash-recovered-full-text.ts';
+import { hashingPort } from './adapters/tables/find-hashing-in-tables.ts';
 import { writeSetPort } from './adapters/tables/find-write-set-limit-errors.ts';
 import { rejectedWritesPort, rejectedWritesTicks } from './adapters/tables/rejected-writes-in-error-log.ts';
 import { tablesPort } from './adapters/tables/scan-table-definitions.ts';
@@ -67,6 +69,7 @@ import type { Publisher } from './tasks/publish-values-for-reconciler.ts';
 import { recoveringFromFailedInitFile } from './tasks/recover-from-failed-init-file.ts';
 import { relabellingPodsOnElection } from './tasks/relabel-pods-on-election.ts';
 import { reloadingTls } from './tasks/reload-tls-certificate.ts';
+import { reportingComponents } from './tasks/report-components.ts';
 import { reportingCrashes } from './tasks/report-mysqld-crashes.ts';
 import { checkingWritable } from './tasks/report-write-blockers.ts';
 import { restartingIfHung } from './tasks/restart-on-hung-join-or-leave.ts';
@@ -78,6 +81,7 @@ import { rotatingQueryLogs } from './tasks/storage/rotate-query-logs.ts';
 import { switchingOverBeforeStop } from './tasks/switchover-before-stop.ts';
 import { reportingFullText } from './tasks/tables/report-crash-recovered-full-text.ts';
 import { watchingTables } from './tasks/tables/report-digest-and-incompatible-tables.ts';
+import { reportingHashing } from './tasks/tables/report-hashing-in-tables.ts';
 import { reportingRejectedWrites } from './tasks/tables/report-rejected-writes.ts';
 import { reportingWriteSet } from './tasks/tables/report-write-set-limit-errors.ts';
 import { TableFindings } from './tasks/tables/scan-findings.ts';
@@ -128,6 +132,8 @@ export function agentTasksOf(context: Context, publisher: Publisher, pod: PodCon
       reportingWriteSet(context, writeSetPort(pod), findings, rejectedWritesTicks(pod)),
     ),
     fullText: skipDuringTakeover(reportingFullText(context, fullTextPort(pod), findings)),
+    hashing: skipDuringTakeover(reportingHashing(context, hashingPort(pod), findings)),
+    components: skipDuringTakeover(reportingComponents(context, componentsPort(pod))),
     transactionLimit: skipDuringTakeover(limitingTransactions(context, transactionLimitPort(pod))),
     awaitsRestart: skipDuringTakeover(reportingAwaitedRestart(context, awaitingRestartPort(pod))),
     signs: evidence.task,

@@ -4,6 +4,11 @@
  * The values of status.members[].awaitsRestart. Each names a feature that a running member lacks, and gets
  * only after a restart.
  */
-export const RESTART_ITEMS = ['MemorySettings', 'AdminInterface', 'PreemptiveGarbageCollection'] as const;
+export const RESTART_ITEMS = [
+  'MemorySettings',
+  'AdminInterface',
+  'PreemptiveGarbageCollection',
+  'ClassicHashing',
+] as const;
 
 export type RestartItem = (typeof RESTART_ITEMS)[number];

@@ -55,6 +55,12 @@ limits?: {
 }
 }
 /**
+ * The MySQL components of every member, without the prefix component_, for example query_attributes. A change takes a rolling update. If this is set, members uninstall all others when they start. classic_hashing, which has MD5() and SHA1() from MySQL 9.6 on, need not be listed.
+ * 
+ * @maxItems 32
+ */
+components?: string[]
+/**
  * mysqld options as in my.cnf, for example max_connections: 500. Values are strings, numbers or booleans; write true for an option without a value. Dynamic variables change without a restart, others by a rolling update. Reserved and unknown variables are named in the Ready condition.
  */
 config?: {
@@ -1249,7 +1255,7 @@ blockersEndedAt?: string
  */
 agentFailure?: string
 /**
- * Features that the member lacks until its pod restarts (MemorySettings, AdminInterface) or the whole group restarts (PreemptiveGarbageCollection).
+ * Features that the member lacks until its pod restarts (MemorySettings, AdminInterface) or the whole group restarts (PreemptiveGarbageCollection). ClassicHashing comes with the next rolling restart.
  */
 awaitsRestart?: string[]
 /**
@@ -1871,6 +1877,10 @@ leftOut?: string[]
  */
 backupAfter?: string
 }
+/**
+ * Up to ten columns, indexes and checks that use MD5() or SHA1(). While there are any, an upgrade to MySQL 9.6 or later is refused. Set from MySQL 8.4 on.
+ */
+classicHashingUses?: string[]
 /**
  * The last comparison of the members' tables, for as long as they differ.
  */

@@ -9,7 +9,7 @@ type Texts = Readonly<Record<string, string>>;
 const KEPT_SCRIPT = 'versions.sh';
 /** Matches the other functions that tests call or replace by name. */
 const KEPT =
-  /_options$|^(start_private|stop_private|start_member|make_data|give_up|memory_kills|copy_scripts)$/;
+  /^((admin|memory|throughput)_options|standalone_option|(start|stop)_private|make_data|memory_kills|copy_scripts)$/;
 /** Matches a definition. A name without an underscore is left alone, since it may be a word of a message. */
 const DEFINITION = /^[a-z]+_\w+(?=\(\))/gm;
 /** Matches the text before a command's name. */

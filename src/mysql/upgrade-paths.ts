@@ -55,7 +55,7 @@ const NEWEST_PATCH = 99;
  * Returns the MySQL versions that an image may hold, judging by a tag such as `mysql:8.4.3-debian` or
  * `mysql:8`. The list is empty if the tag names no known series.
  */
-function versionsIn(image: string): readonly string[] {
+export function versionsIn(image: string): readonly string[] {
   const [, major, minor, patch = NEWEST_PATCH] =
     /:v?(\d+)(?:\.(\d+))?(?:\.(\d+))?(?:[-_.][\w.-]*)?(?:@.*)?$/.exec(image) ?? [];
   const known = UPSTREAM.test(image) ? [...SERIES, ...CALENDAR_SERIES] : SERIES;

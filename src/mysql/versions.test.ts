@@ -108,6 +108,8 @@ const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   can_apply_in_parallel: { no: '5.7.22 to 8.0.26', yes: '8.0.27 to 9.7.4' },
   can_skip_log_writers: { no: '5.7.22 to 8.1.0', yes: '8.4.3 to 9.7.4' },
   can_limit_sessions: { no: '5.7.22 to 8.0.27', yes: '8.0.28 to 9.7.4' },
+  has_components: { no: '5.7.22 to 5.7.44', yes: '8.0.11 to 9.7.4' },
+  has_builtin_md5: { yes: '5.7.22 to 9.0.1', no: '9.7.4' },
   can_clone: { no: '5.7.22 to 8.0.16', yes: '8.0.17 to 9.7.4' },
   has_admin_interface: { no: '5.7.22 to 8.0.26', yes: '8.0.27 to 9.7.4' },
   uses_xcom: { yes: '5.7.22 to 8.0.26', no: '8.0.27 to 9.7.4' },

@@ -11,6 +11,7 @@ import type { Facts } from '../facts/facts.ts';
 import { failingAgentMessages } from '../features/agent/decide-agent-failing-state.ts';
 import { agentRollout } from '../features/agent/decide-rollout.ts';
 import { agentWarnings } from '../features/agent/decide-unparsable-value-warnings.ts';
+import { componentWarnings } from '../features/components/decide-warnings.ts';
 import { lagMessage } from '../features/lag/decide.ts';
 import { digestWarnings, memoryTableWarnings } from '../features/unlogged/decide.ts';
 import { resumeWrites, retainedShutdownRecord } from './archive-before-shutdown.ts';
@@ -39,6 +40,7 @@ function warningsFor(state: State, facts: Facts): readonly string[] {
   if (TRAITS[state].isSteady)
     return [
       ...configWarnings(facts),
+      ...componentWarnings(facts),
       ...rootWarnings(facts),
       ...databaseWarnings(facts),
       ...agentWarnings(facts),

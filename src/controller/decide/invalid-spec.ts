@@ -10,6 +10,7 @@ import { podTemplateConflicts } from '../desired/pod-template-conflicts.ts';
 import { metadataErrors } from '../desired/validate-metadata.ts';
 import type { Facts } from '../facts/facts.ts';
 import { isRolledOut } from '../facts/unsafe-settings.ts';
+import { componentSpecErrors } from '../features/components/decide-invalid-spec.ts';
 import { followSpecErrors } from '../features/follow/decide-invalid-spec.ts';
 import { quantityErrors } from './invalid-quantities.ts';
 import { firstOf, type Rule } from './rule-types.ts';
@@ -76,6 +77,7 @@ function specErrors(facts: Facts): readonly string[] {
     ...errors,
     ...followSpecErrors(facts),
     ...refusedUpgrade(facts),
+    ...componentSpecErrors(facts),
     ...refusedResources(facts),
     ...configValidationErrors(spec.config),
     ...refusedUnsafe(facts),

@@ -48,6 +48,7 @@ describe('the note of revisions', () => {
       { initSql: { configMap: 'schema' } },
       { podTemplate: { nodeSelector: { disk: 'ssd' } } },
       { metrics: {} },
+      { components: [] },
       { follow: { host: 'old', credentialsSecret: 'old' } },
       { readOnly: true },
       { commonMetadata: { labels: { team: 'a' } } },

@@ -21,7 +21,19 @@ import { digest } from './detect-object-drift.ts';
  * missing here.
  */
 const podFieldsDigest = ({
-  spec: { image, resources, agent, config, credentialsSecret, podTemplate, initSql, metrics, sleep, follow },
+  spec: {
+    image,
+    resources,
+    agent,
+    config,
+    credentialsSecret,
+    podTemplate,
+    initSql,
+    metrics,
+    sleep,
+    follow,
+    components,
+  },
   status,
 }: Mysql): string =>
   digest({
@@ -33,6 +45,7 @@ const podFieldsDigest = ({
     podTemplate,
     initSql,
     metrics,
+    components,
     sleeps: sleep && true,
     // Ignore spec.follow after the promotion, so that removing it restarts no pod.
     follows: follow && !status?.follow?.promotedAt ? [follow.credentialsSecret, follow.caSecret] : undefined,
@@ -109,3 +122,10 @@ export function mustAwaitRevision(
 /** True if the live template was built from the same pod-related spec fields as the current ones. */
 export const hasCurrentPodFields = (mysql: Mysql, live: Live<StatefulSet>): boolean =>
   recordOrImplied(mysql, live)?.asked === podFieldsDigest(mysql);
+
+/** True if the user has just asked to replace all pods, by an edit of the spec or a rollout restart. */
+export function beginsRollingUpdate(mysql: Mysql, live: Live<StatefulSet>): boolean {
+  const record = recordOrImplied(mysql, live);
+  const now = revisionRecord(mysql, {}, live);
+  return record?.restartedAt !== now.restartedAt || !canKeepPods(mysql, record, now, live);
+}

@@ -4,6 +4,7 @@
  * only the Job uses. The last step may have such a server beside it. The pods have no Kubernetes permissions.
  * They lack the cluster label, because the Services select by it.
  */
+
 import type { JobSpec, JobTemplateSpec } from 'kubernetes-types/batch/v1.d.ts';
 import type { Container, EnvVar, Volume } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql, MysqlSpec } from '../../api/mysql.ts';
@@ -18,6 +19,7 @@ import {
 } from '../../api/object-names-labels-and-ports.ts';
 import { credentialKeys, storeEnv } from '../../api/object-store-env.ts';
 import { NOT_BACKED_UP } from '../../api/velero-labels.ts';
+import { jobComponentsEnv } from '../features/components/desired.ts';
 import type { VolumesAndMounts } from '../features/follow/desired.ts';
 import { digest } from './detect-object-drift.ts';
 import { jobAffinity, jobAnnotations, jobLabels } from './job-affinity-and-metadata.ts';
@@ -178,6 +180,7 @@ const memberEnv = ({ metadata: { namespace, name }, spec }: Mysql): readonly Env
   { name: 'CLUSTER', value: name },
   { name: 'NODES_SERVICE', value: nodesServiceName(name) },
   ...timeZoneParts(spec).env,
+  ...jobComponentsEnv(spec),
   // If the members have their own TMPDIR, put temporary files on the data volume. A replayed ALTER TABLE
   // needs as much space as it did on the members, and a Job lacks their extra volumes.
   ...(spec.podTemplate?.env?.some(({ name }) => name === 'TMPDIR')

@@ -32,6 +32,7 @@ const env = [
   { name: 'POD_IP', valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'status.podIP' } } },
   { name: 'CLUSTER', value: 'db' },
   { name: 'NODES_SERVICE', value: 'db-nodes' },
+  { name: 'MYSQL_CLASSIC_HASHING', value: 'on' },
 ];
 const securityContext = {
   allowPrivilegeEscalation: false,

@@ -1,4 +1,5 @@
 /** Builds the pod template of the members. */
+
 import type {
   Affinity,
   Container,
@@ -29,6 +30,7 @@ import {
 } from '../../api/object-names-labels-and-ports.ts';
 import { PAIR_KEY } from '../../api/secret-keys-and-values.ts';
 import { agentContainer } from '../features/agent/desired-container.ts';
+import { memberComponentsEnv } from '../features/components/desired.ts';
 import { followVolumesAndMounts } from '../features/follow/desired.ts';
 import { configDigest, NO_CONFIG } from './config-digest.ts';
 import { podLocalScriptCommand, startCommand } from './config-map-scripts.ts';
@@ -271,6 +273,7 @@ function container(mysql: Mysql): Container {
       { name: 'NODES_SERVICE', value: nodesServiceName(name) },
       ...initSqlParts(mysql.spec).env,
       ...(mysql.spec.metrics ? [{ name: 'METRICS', value: 'on' }] : []),
+      ...memberComponentsEnv(mysql.spec),
       ...sizing,
     ],
     ports: [

@@ -5,7 +5,7 @@
  */
 
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
-import type { PersistentVolumeClaim } from 'kubernetes-types/core/v1.d.ts';
+import type { PersistentVolumeClaim, PodTemplateSpec } from 'kubernetes-types/core/v1.d.ts';
 import { agentContainerOf } from '../../api/find-agent-container.ts';
 import type { Live, Named } from '../../api/kubernetes-object.ts';
 import type { Mysql } from '../../api/mysql.ts';
@@ -17,7 +17,8 @@ import {
   statefulSetName,
 } from '../../api/object-names-labels-and-ports.ts';
 import { NOT_BACKED_UP } from '../../api/velero-labels.ts';
-import { revisionRecord } from './equivalent-pod-revisions.ts';
+import { installsHashing, withoutHashing } from '../features/components/desired.ts';
+import { beginsRollingUpdate, revisionRecord } from './equivalent-pod-revisions.ts';
 import { containerMinimum, minimumAnnotation } from './limit-range-minimum.ts';
 import type { Membership, PodDefaults } from './operator-settings-types.ts';
 import { ownedMetadata } from './owner-references.ts';
@@ -33,6 +34,16 @@ export const agentImageFor = (
   ownImage: string | undefined,
   live: StatefulSet | undefined,
 ): string | undefined => ownImage ?? agentContainerOf(live?.spec?.template.spec)?.image;
+
+/** Leaves classic_hashing out of the template for as long as pods without it keep running. */
+const matchingRunningPods = (
+  template: PodTemplateSpec,
+  mysql: Mysql,
+  live: Live<StatefulSet> | undefined,
+): PodTemplateSpec =>
+  !live || installsHashing(live.spec?.template) || beginsRollingUpdate(mysql, live)
+    ? template
+    : withoutHashing(template);
 
 /**
  * Builds the StatefulSet. If no agent image is known, the live pod template is kept, so that members can
@@ -51,7 +62,9 @@ export function statefulSet(
   const agentImage = agentImageFor(ownImage, live);
   const minimum = containerMinimum(mysql.spec, live, refusal);
   const fitted = minimum ? { ...mysql, spec: withMinimum(mysql.spec, minimum) } : mysql;
-  const template = agentImage ? podTemplate(fitted, agentImage, defaults) : live?.spec?.template;
+  const template = agentImage
+    ? matchingRunningPods(podTemplate(fitted, agentImage, defaults), mysql, live)
+    : live?.spec?.template;
   if (!template) return undefined;
   const revisions = agentImage
     ? JSON.stringify(revisionRecord(mysql, template, live))

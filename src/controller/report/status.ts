@@ -16,6 +16,7 @@ import type { Facts } from '../facts/facts.ts';
 import { initSqlStatus } from '../facts/init-sql-progress.ts';
 import { agentStatus } from '../features/agent/report.ts';
 import { backupStatus } from '../features/backup/report.ts';
+import { componentsStatus } from '../features/components/report.ts';
 import { followStatus } from '../features/follow/report.ts';
 import { poolerStatus } from '../features/pooler/report.ts';
 import { sleepStatus } from '../features/sleep/report.ts';
@@ -88,6 +89,7 @@ const FRAGMENTS: readonly StatusFragment[] = [
   crashesStatus,
   agentStatus,
   backupStatus,
+  componentsStatus,
   followStatus,
   poolerStatus,
   sleepStatus,

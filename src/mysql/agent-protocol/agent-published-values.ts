@@ -5,6 +5,7 @@
  */
 
 import { type Codec, oneOf, plainText, wholeNumber, wordList } from './agent-value-codecs.ts';
+import { hashingInTables, installed } from './component-codecs.ts';
 import { configReport } from './config-result-codec.ts';
 import { crashes } from './crash-history-codec.ts';
 import { followerChannelStatusCodec } from './follower-channel-status-codec.ts';
@@ -66,6 +67,8 @@ const CODECS = {
   rejected,
   /** The size limit in bytes that a transaction's write set has exceeded (error 3231). */
   rejected_write_set: wholeNumber,
+  installed,
+  hashing_in_tables: hashingInTables,
   crashes,
   recovered_full_text: incompleteFullTextTables,
   awaits_restart: wordList,

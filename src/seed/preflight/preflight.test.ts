@@ -57,6 +57,7 @@ function check(
       otherEngines: tables(),
       keyless: tables(),
       staleViews: tables(),
+      hashingUses: { value: [] },
       heartbeats: tables(),
       providerTables: tables(),
       nativeAccounts: { value: [] },
@@ -100,6 +101,12 @@ test('a plain source passes without a word', () => {
 
 test('a source of another series is refused', () => {
   refuses(check({}, { version: '9.7.4' }), /runs MySQL 8.0.33, and this is 9.7.4/);
+});
+
+test('MD5() in a table is refused only by a follower that could not create it', () => {
+  const source = { version: '8.4.2', hashingUses: { value: ['app.t (column h)'] } };
+  passes(check(source));
+  refuses(check(source, { version: '9.7.4' }), /app\.t \(column h\): use SHA2/);
 });
 
 test('a clone needs the plugin, the privilege and the series', () => {

@@ -4,6 +4,7 @@
  */
 
 import type { Difference } from '../../mysql/agent-protocol/follower-difference-type.ts';
+import { canUpgradePastMd5, findHashingInTables } from '../../mysql/components/classic-hashing.ts';
 import { ACCOUNTS_QUERY, parseAccounts } from '../../mysql/source/accounts-query.ts';
 import {
   excludedSchemasOf,
@@ -123,6 +124,9 @@ export async function readSource(db: Queryable, variables: Variables): Promise<S
     otherEngines: await attempt(readOtherEngines(db, excluded)),
     keyless: await attempt(readKeyless(db, excluded)),
     staleViews: await attempt(readStaleViews(db, excluded)),
+    hashingUses: canUpgradePastMd5(version)
+      ? await attempt(findHashingInTables((query) => textRows(db, query)))
+      : { value: [] },
     heartbeats: await attempt(readHeartbeats(db)),
     providerTables: await attempt(readTablesIn(db, known?.schemas ?? [])),
     leftOut: await attempt(readOmittedObjects(db, known)),

@@ -30,6 +30,10 @@ const edges = (tag: string): readonly string[] => [
   `INSERT INTO ${LONGEST_NAME}${tag}.${LONGEST_NAME} VALUES (1)`,
   `CREATE TABLESPACE ${tag} ADD DATAFILE 'relay-${tag}.ibd'`,
   ...table(`general ${tag}`, `TABLESPACE ${tag}`),
+  // From 9.6 on, the replay of this view needs the component classic_hashing.
+  `CREATE VIEW restored.hash_${tag} AS SELECT MD5('a') AS hash`,
+  `CREATE TRIGGER restored.hash_${tag} BEFORE INSERT ON restored.${id(`general ${tag}`)} FOR EACH ROW SET NEW.n = LENGTH(MD5('a'))`,
+  `INSERT INTO restored.${id(`general ${tag}`)} VALUES (2)`,
   ...table(`discarded ${tag}`),
   `ALTER TABLE restored.${id(`discarded ${tag}`)} ADD words TEXT, ADD FULLTEXT (words)`,
   `ALTER TABLE restored.${id(`discarded ${tag}`)} DISCARD TABLESPACE`,

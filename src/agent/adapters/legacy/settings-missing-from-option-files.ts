@@ -55,6 +55,10 @@ export const awaitingRestartPort = ({ server, folders: { run } }: PodContext): A
   MemorySettings: async () => sets(run, 'my.cnf', CACHE) && !sets(run, 'my.cnf', LIMIT),
   AdminInterface: async () =>
     !sets(run, 'my.cnf', 'admin_address') && (await server.value('SELECT 0 /*!80027 + 1 */')) === '1',
+  ClassicHashing: async () =>
+    (await server.value(
+      "SELECT 0 /*!90600 + 1 - COUNT(*) FROM performance_schema.user_defined_functions WHERE UDF_NAME = 'md5' */",
+    )) === '1',
   PreemptiveGarbageCollection: async () =>
     sets(run, 'my.cnf', CACHE) &&
     !sets(run, SHARED_OPTION_FILE, PREEMPTIVE_GC) &&

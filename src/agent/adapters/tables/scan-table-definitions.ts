@@ -13,7 +13,7 @@ import type { TableScan, TablesPort } from '../../tasks/tables/rescan-after-ddl.
 import type { PodContext } from '../shared-dependencies.ts';
 
 /** The timeout of a scan of the table definitions. A million tables take minutes. */
-const SCAN_TIMEOUT_MS = 3_600_000;
+export const SCAN_TIMEOUT_MS = 3_600_000;
 
 const EXECUTED = 'SELECT @@global.gtid_executed AS executed';
 const LOG_WRITTEN = 'Error_log_latest_write';

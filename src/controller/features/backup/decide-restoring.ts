@@ -9,6 +9,7 @@ import type { Action } from '../../actions/action.ts';
 import type { Conclusion, Rule } from '../../decide/rule-types.ts';
 import { sentence } from '../../facts/format-sentence.ts';
 import { roundPercentDown } from '../../facts/join-progress.ts';
+import { restoreAdvice } from '../components/decide-restore-advice.ts';
 import { restoredClaim, restoredFrom, restoreJob } from './desired-restore.ts';
 
 export const restoring: Rule = (facts) => {
@@ -67,7 +68,7 @@ export const restoring: Rule = (facts) => {
       return inProgress(restore.why);
     case 'failed':
       return stuck(
-        `${sentence(restore.why)} The restore is retried after an hour, or at once when you change the spec or delete the Job ${restoreName(facts.name)}.`,
+        `${sentence(restore.why)}${restoreAdvice(restore.why)} The restore is retried after an hour, or at once when you change the spec or delete the Job ${restoreName(facts.name)}.`,
       );
     case 'filled':
       return inProgress('The restore is complete.', [

@@ -25,13 +25,13 @@ type Restore = NonNullable<MysqlSpec['restore']>;
  * from succeeding.
  */
 export const restoreId = ({
-  spec: { restore, follow, backup, image, config, podTemplate, jobPodTemplate },
+  spec: { restore, follow, backup, image, config, components, podTemplate, jobPodTemplate },
 }: Mysql): string =>
   digest({
     ...(follow
       ? { follow: { ...follow, promote: undefined } }
       : { restore, store: restore?.store ?? backup?.store }),
-    ...{ image, config, podTemplate, jobPodTemplate },
+    ...{ image, config, components, podTemplate, jobPodTemplate },
   });
 
 /**

@@ -87,8 +87,8 @@ private_config() {
   lines 'event_scheduler = OFF' 'loose_skip_slave_start = ON' 'loose_skip_replica_start = ON'
   if can_clone; then echo 'plugin_load_add = mysql_clone.so'; fi
   # The copy may have the validate_password component, whose defaults could reject passwords that the members
-  # accept.
-  while read -r line; do [[ ${line%%=*} != *validate_password* ]] || echo "loose_${line#loose_}"; done <"$CONFIG/my.cnf"
+  # accept. Its tables and its log may need the members' plugins, such as the MeCab full-text parser.
+  while read -r line; do [[ ${line%%=*} != *@(validate_password|plugin_load_add|mecab)* ]] || echo "loose_${line#loose_}"; done <"$CONFIG/my.cnf"
   # finish_clone searches for a message that mysqld logs only at this verbosity.
   [ ! -e "$DATA/$UNFINISHED" ] || echo 'log_error_verbosity = 3'
   private_memory_options
@@ -98,6 +98,7 @@ private_config() {
 start_private() {
   DATA=$1
   private_config >"$RUN/my.cnf"
+  component_statements '' >"$RUN/start.sql"
   : >"$LOG"
   start_server >>"$LOG" 2>&1 || broken
   until sql -e 'DO 0' 2>/dev/null; do
@@ -141,6 +142,7 @@ broken() {
     lines "$line" >&2
     case $line in
       *'[ERROR]'*"${2:-}"*) error=${error:-${line#*'[ERROR] '}} ;;
+      *MY-014079*) error=${line#*'[Server] '} ;; # This warning shows a definition that stops an upgrade.
       *' ['*) ;;
       *) words=$line ;;
     esac

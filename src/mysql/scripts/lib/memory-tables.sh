@@ -25,7 +25,5 @@ BEGIN
   END LOOP;
 END
 SQL
-  echo 'DROP PROCEDURE IF EXISTS mysql.truncate_memory_tables;'
-  compound_statement "CREATE DEFINER = 'mysql'@'localhost' PROCEDURE mysql.truncate_memory_tables() SQL SECURITY INVOKER $body"
-  lines 'CALL mysql.truncate_memory_tables();' 'DROP PROCEDURE mysql.truncate_memory_tables;'
+  procedure_statements truncate_memory_tables "$body"
 }

@@ -4,8 +4,16 @@
 . "$SCRIPTS/versions.sh"
 . "$SCRIPTS/time-zones.sh"
 . "$SCRIPTS/memory-tables.sh"
+. "$SCRIPTS/components.sh"
 mysqld_pid=''
 
+# procedure_statements NAME BODY: Prints init_file statements that run BODY once as a stored procedure, which
+# can handle errors that would otherwise abort the init_file.
+procedure_statements() {
+  echo "DROP PROCEDURE IF EXISTS mysql.$1;"
+  compound_statement "CREATE DEFINER = 'mysql'@'localhost' PROCEDURE mysql.$1() SQL SECURITY INVOKER $2"
+  lines "CALL mysql.$1();" "DROP PROCEDURE mysql.$1;"
+}
 is_running() { kill -0 "${mysqld_pid:-none}" 2>/dev/null; }
 # make_data FOLDER [OPTION…]: Initialises a data directory with the settings of init.cnf and no GTIDs.
 make_data() {
@@ -18,9 +26,9 @@ server_options() {
     'secure_file_priv = NULL' "init_file = $RUN/accounts.sql" 'plugin_load_add = auth_socket.so'
 }
 # start_server [OPTION…]: Starts mysqld in the background, with $RUN/my.cnf and the accounts of the Secret.
-# Sets mysqld_pid.
+# The init_file includes $RUN/start.sql. Sets mysqld_pid.
 start_server() {
-  (umask 077; bash "$SCRIPTS/accounts.sh" start "${start_sql:-}" >"$RUN/accounts.sql") || return 1
+  (umask 077; bash "$SCRIPTS/accounts.sh" start "$RUN/start.sql" >"$RUN/accounts.sql") || return 1
   # Remove the lock file that a killed server leaves behind. mysqld does not start if the file is empty, or if
   # another process now has the pid in it.
   rm -f "$SOCKET" "$SOCKET.lock"
@@ -29,12 +37,15 @@ start_server() {
   MYSQLD_PARENT_PID=$$ "$MYSQLD" --defaults-file="$RUN/my.cnf" "$@" &
   mysqld_pid=$!
 }
-# Like start_server, but the init_file also truncates MEMORY tables and loads time zones.
+# Like start_server, but the init_file installs components, truncates MEMORY tables and loads time zones.
 start_member() {
+  # A start that follows a restart (exit code 16) may restart again only after a clone, which brings the
+  # donor's components. Otherwise a component that reinstalls itself would cause an endless loop.
+  local may_restart=yes
+  [[ ${code:-} != 16 || -e $DATA/#clone/#replace_files ]] || may_restart=''
   # The agent uses this file's modification time to determine whether the start has applied the mounted
   # Secret.
-  local start_sql=$RUN/start.sql
-  { memory_table_statements; zones_at_start; } >"$start_sql"
+  { component_statements "$may_restart"; memory_table_statements; zones_at_start; } >"$RUN/start.sql"
   [ ! -e "$ZONE_DEFERRED" ] || set -- "$@" --default-time-zone=SYSTEM
   start_server "$@"
 }

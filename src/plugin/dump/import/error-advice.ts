@@ -49,6 +49,7 @@ export const ADVICE: Readonly<Record<string, string>> = {
   3102: EXPRESSION_ADVICE,
   3105: 'MariaDB dumps the values of generated columns. Dump the definitions with the rows, so that import can leave them out.',
   3231: `The transaction has too many rows for the group. ${SPLIT_ADVICE}, divide it in the file, or ${LIMIT_ADVICE}`,
+  3758: 'Index a plain column that a trigger fills. In place of MD5() or SHA1(), an index can use SHA2().',
   3763: EXPRESSION_ADVICE,
   3770: 'Remove the default, and let a trigger set the value.',
   3812: CHECK_ADVICE,

@@ -18,7 +18,7 @@ import {
   checkSystemTimeZone,
   checkTableNames,
 } from './settings.ts';
-import { checkEngines, checkKeys, checkViews } from './tables.ts';
+import { checkEngines, checkHashing, checkKeys, checkViews } from './tables.ts';
 import { checkClonePlugin, checkVersion } from './version.ts';
 
 const CHECKS: readonly Check[] = [
@@ -39,6 +39,7 @@ const CHECKS: readonly Check[] = [
   checkQueryResultSettings,
   checkEngines,
   checkKeys,
+  checkHashing,
   checkViews,
   checkAccounts,
   checkLogins,

@@ -41,6 +41,8 @@ export interface SourceFacts {
   readonly clocks: ValueOrFailure<TimeZoneSamples>;
   readonly otherEngines: ValueOrFailure<readonly TableName[]>;
   readonly keyless: ValueOrFailure<readonly TableName[]>;
+  /** The columns, indexes and checks that use MD5() or SHA1(). */
+  readonly hashingUses: ValueOrFailure<readonly string[]>;
   readonly staleViews: ValueOrFailure<readonly TableName[]>;
   readonly heartbeats: ValueOrFailure<readonly TableName[]>;
   readonly providerTables: ValueOrFailure<readonly TableName[]>;

@@ -2,6 +2,7 @@
  * Checks that the source's tables meet the requirements of Group Replication, and that its views can be
  * created.
  */
+import { HASHING_REMEDY, hasBuiltInMd5 } from '../../../mysql/components/classic-hashing.ts';
 import { shownTable } from '../../../mysql/sql/catalog.ts';
 import { type Check, checkIfReadable, findingForNames, obstacle, warning } from './finding.ts';
 import { failedRead } from './privileges.ts';
@@ -33,3 +34,14 @@ export const checkViews: Check = (facts) =>
       ),
     ),
   );
+
+export const checkHashing: Check = ({ source, own }) =>
+  hasBuiltInMd5(own.version)
+    ? []
+    : checkIfReadable('its uses of MD5()', source.hashingUses, failedRead(source), (uses) =>
+        findingForNames(uses, (list) =>
+          obstacle(
+            `MySQL ${own.version} cannot create a table whose definition uses MD5() or SHA1(), as in ${list}: ${HASHING_REMEDY}`,
+          ),
+        ),
+      );

@@ -11,6 +11,14 @@ export const versions: readonly Guard[] = [
     killers: ['src/controller/decide/invalid-spec.test.ts'],
   },
   {
+    name: 'md5-in-tables',
+    against: 'an upgrade makes a table with a stored column of MD5() unreadable',
+    file: 'src/controller/features/components/decide-invalid-spec.ts',
+    find: '...refusedUpgrade(facts),',
+    replace: '',
+    killers: ['src/controller/features/components/decide.test.ts'],
+  },
+  {
     name: 'oldest-member',
     against: 'an upgrade that has begun cannot be taken back',
     file: 'src/controller/facts/facts.ts',

@@ -1,0 +1,81 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { aCluster } from '../../../../test/support/cluster.ts';
+import type { MysqlSpec } from '../../../api/mysql.ts';
+import { factsOf } from '../../facts/facts.ts';
+import { componentSpecErrors } from './decide-invalid-spec.ts';
+import { componentWarnings } from './decide-warnings.ts';
+import { hashingInTables } from './facts.ts';
+
+const USES = ['app.t (column h)'];
+
+/** Returns the facts of a group whose agents publish these values under `name`, in the members' order. */
+function publishing(cluster: ReturnType<typeof aCluster>, name: string, ...values: object[]) {
+  const facts = factsOf(cluster.online().observed());
+  const online = facts.online.map((view, at) => ({
+    ...view,
+    report: view.report && { ...view.report, agent: { [name]: JSON.stringify(values[at]) ?? '' } },
+  }));
+  return { ...facts, online };
+}
+
+function errorsOf(spec: Partial<MysqlSpec>, password = 'Generated-1'.repeat(2)): string {
+  const observed = aCluster(spec).online().observed();
+  const account = { user: 'any', password };
+  const access = { ...(observed.access ?? assert.fail()), operator: account, replication: account };
+  return componentSpecErrors(factsOf({ ...observed, access })).join();
+}
+
+test('a component or plugin that only some members have is named, but a silent agent is no difference', () => {
+  const more = { components: ['query_attributes'], plugins: ['rewriter.so'] };
+  assert.deepEqual(componentWarnings(publishing(aCluster(), 'installed', more, more)), []);
+  assert.match(
+    componentWarnings(publishing(aCluster(), 'installed', more, { components: [], plugins: [] })).join(),
+    /query_attributes is installed only on db-0: .*spec\.components.*rewriter\.so .* only on db-0: .*plugin_load_add/,
+  );
+});
+
+test('names and variables that would harm a member are refused', () => {
+  for (const name of ["a';b", 'component_x', 'keyring_file', 'group_replication_resource_manager'])
+    assert.match(errorsOf({ components: [name] }), /^spec\.components cannot have/);
+  const config = { 'dragnet.log_error_filter_rules': '' };
+  assert.match(errorsOf({ components: [], config }), /write loose-dragnet\./);
+  assert.equal(errorsOf({ config }), '');
+});
+
+test("validate_password is refused if it would reject the operator's passwords", () => {
+  const components = ['validate_password'];
+  assert.equal(errorsOf({ components }), '');
+  assert.match(
+    errorsOf({ components, config: { 'loose-validate_password.length': 26 } }),
+    /length would reject/,
+  );
+  assert.match(errorsOf({ components }, 'onlyletters'), /operator-password of the Secret db-credentials/);
+  assert.equal(
+    errorsOf({ components, config: { 'loose-validate_password.policy': 'LOW' } }, 'onlyletters'),
+    '',
+  );
+});
+
+test('a stopped Mysql with MD5() in a table takes only an image whose tag is below 9.6', () => {
+  const facts = factsOf(aCluster().stopped().status({ classicHashingUses: USES }).observed());
+  const errorsFor = (image: string) =>
+    componentSpecErrors({ ...facts, spec: { ...facts.spec, image } }).join();
+  for (const image of ['mysql:9.7', 'mysql:9', 'mysql:lts'])
+    assert.match(errorsFor(image), /app\.t \(column h\)/);
+  for (const image of ['mysql:8.4.9', 'mysql:9.5']) assert.equal(errorsFor(image), '');
+});
+
+test('a use of MD5() counts until every member has applied its removal', () => {
+  const usesWith = (uses: string[]) =>
+    hashingInTables(
+      publishing(
+        aCluster().status({ classicHashingUses: USES }),
+        'hashing_in_tables',
+        { uses: [] },
+        { uses },
+      ),
+    );
+  assert.deepEqual(usesWith(USES), USES);
+  assert.deepEqual(usesWith([]), []);
+});

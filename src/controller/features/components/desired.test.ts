@@ -1,0 +1,27 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { aCluster } from '../../../../test/support/cluster.ts';
+import type { MysqlSpec } from '../../../api/mysql.ts';
+import { statefulSet } from '../../desired/statefulset.ts';
+import { installsHashing, jobComponentsEnv, withoutHashing } from './desired.ts';
+
+test('beside pods without MD5(), new pods get it only when all are to be replaced', () => {
+  const installsAfter = (edit: Partial<MysqlSpec>, annotations = {}) => {
+    const { mysql, children } = aCluster().observed();
+    const live = structuredClone(children.statefulSet);
+    assert.ok(live?.spec && installsHashing(live.spec.template));
+    live.spec.template = { ...withoutHashing(live.spec.template), metadata: { annotations } };
+    const edited = { ...mysql, spec: { ...mysql.spec, ...edit } };
+    return installsHashing(statefulSet(edited, { replicas: 3 }, live, 'operator:2')?.spec?.template);
+  };
+  for (const edit of [{}, { size: 5 }, { config: { max_connections: 99 } }]) assert.ok(!installsAfter(edit));
+  for (const edit of [{ image: 'mysql:9.7.9' }, { components: [] }]) assert.ok(installsAfter(edit));
+  assert.ok(installsAfter({}, { 'kubectl.kubernetes.io/restartedAt': '2026-01-01T00:00:00Z' }));
+});
+
+test("a Job's server gets the declared components, except for the password policy", () => {
+  const { spec } = aCluster({ components: ['validate_password', 'query_attributes'] }).observed().mysql;
+  assert.deepEqual(jobComponentsEnv(spec), [
+    { name: 'MYSQL_COMPONENTS', value: 'query_attributes classic_hashing' },
+  ]);
+});
