@@ -9,6 +9,7 @@ export const RESTART_ITEMS = [
   'AdminInterface',
   'PreemptiveGarbageCollection',
   'ClassicHashing',
+  'DataCache',
 ] as const;
 
 export type RestartItem = (typeof RESTART_ITEMS)[number];

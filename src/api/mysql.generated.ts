@@ -1255,7 +1255,7 @@ blockersEndedAt?: string
  */
 agentFailure?: string
 /**
- * Features that the member lacks until its pod restarts (MemorySettings, AdminInterface) or the whole group restarts (PreemptiveGarbageCollection). ClassicHashing comes with the next rolling restart.
+ * Features that the member lacks until its pod restarts (MemorySettings, AdminInterface, DataCache) or the whole group restarts (PreemptiveGarbageCollection). ClassicHashing comes with the next rolling restart.
  */
 awaitsRestart?: string[]
 /**

@@ -283,6 +283,7 @@ const AWAITED: Readonly<Record<string, string>> = {
   MemorySettings: 'the settings against OOM kills, with a lower transaction size limit',
   AdminInterface: 'the administrative interface',
   PreemptiveGarbageCollection: "a bound on certification's memory, which needs a restart of the whole group",
+  DataCache: 'the use of spare memory as a cache for data',
   ClassicHashing: 'the functions MD5() and SHA1()',
 } satisfies Record<RestartItem, string>;
 

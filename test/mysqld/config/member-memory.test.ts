@@ -26,7 +26,10 @@ describe('the memory of a member', {
     [earlier, current] = [await machine.prepared(0), await machine.prepared(1)];
     const script = join(earlier.folder, 'config', 'script.memory.sh');
     const text = await readFile(script, 'utf8');
-    await writeFile(script, text.replace(/ transaction_size_limit .*\n.*/, ''));
+    await writeFile(
+      script,
+      text.replace(/ transaction_size_limit .*\n.*/, '').replace('innodb_flush_method = fsync', ''),
+    );
     for (const pod of [earlier, current]) {
       pod.cgroup = new Cgroup(1_024 - AGENT_MIB);
       pod.variables = { ...AGENT_SHARE, TICK_SECONDS: '0.1' };
@@ -65,7 +68,7 @@ describe('the memory of a member', {
 
   test('each agent tells what awaits a restart', async () => {
     for (const [pod, awaited] of [
-      [earlier, 'MemorySettings PreemptiveGarbageCollection'],
+      [earlier, 'MemorySettings PreemptiveGarbageCollection DataCache'],
       [current, 'PreemptiveGarbageCollection'],
     ] as const)
       assert.equal(
@@ -73,6 +76,9 @@ describe('the memory of a member', {
         awaited,
       );
   });
+
+  test('a current pod reads its data through the page cache', async () =>
+    assert.equal(await select(current, '@@innodb_flush_method'), 'fsync'));
 
   test('an earlier pod refuses only a transaction that would kill it', async () => {
     await eventually('it is limited', 30, async () => Number(await select(earlier, LIMIT_MIB)) < 110);

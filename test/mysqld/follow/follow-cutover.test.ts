@@ -306,7 +306,8 @@ describe('a cutover', { skip: noMysqld || without('followers', '8.0.27') }, () =
           return rows;
         },
       } as unknown as Sql;
-      const logStatus = logStatusOf(INSTALLED?.version ?? '');
+      const [server] = await source.sql('SELECT @@version AS version');
+      const logStatus = logStatusOf(String(server?.version));
       const { position } = await detectBinlogWritesSince(sql, logStatus, undefined);
       await source.sql(
         'SET binlog_transaction_compression = ON, binlog_rows_query_log_events = ON',

@@ -14,6 +14,7 @@ import type { PodContext } from '../shared-dependencies.ts';
 
 const LIMIT = 'group_replication_transaction_size_limit';
 const CACHE = 'group_replication_message_cache_size';
+const FLUSH_METHOD = 'innodb_flush_method';
 
 const sets = (folder: string, file: string, name: string): boolean =>
   new RegExp(`^(loose_)?${name}\\b`, 'm').test(readLine(folder, file));
@@ -53,6 +54,15 @@ export const awaitingRestartPort = ({ server, folders: { run } }: PodContext): A
   // The memory settings are outdated if the pod has a memory limit but no transaction size limit. The message
   // cache option stands in for the memory limit, because every release writes it for a pod that has one.
   MemorySettings: async () => sets(run, 'my.cnf', CACHE) && !sets(run, 'my.cnf', LIMIT),
+  // Legacy (pods of 7254da1): The scripts of that release choose no flush method, and give a standalone
+  // member the buffer pool of a group. Current scripts choose none only from 16 GiB, which is the limit at
+  // which the message cache reaches 1024M.
+  DataCache: async () =>
+    sets(run, 'my.cnf', CACHE) &&
+    !sets(run, 'my.cnf', `${CACHE} = 1024M`) &&
+    !sets(run, 'my.cnf', FLUSH_METHOD) &&
+    !sets(run, SHARED_OPTION_FILE, FLUSH_METHOD) &&
+    (await server.value(`SELECT @@${FLUSH_METHOD} <> 'fsync' OR ${IS_STANDALONE}`)) === '1',
   AdminInterface: async () =>
     !sets(run, 'my.cnf', 'admin_address') && (await server.value('SELECT 0 /*!80027 + 1 */')) === '1',
   ClassicHashing: async () =>
