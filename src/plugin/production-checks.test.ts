@@ -80,7 +80,7 @@ const storage = { storageClassName: 'kept' };
 const inState = (reason: string): Change =>
   shop({}, { conditions: [...protection('True').conditions, { type: 'Ready', status: 'False', reason }] });
 const UNAPPLIED =
-  'unknown memory-limit, unknown requests, unknown backup, unknown restore, unknown scratch-class';
+  'unknown memory-limit, unknown requests, unknown backup, unknown restore, unknown scratch-class, unknown compression';
 
 const CASES: readonly (readonly [string, Change, string])[] = [
   ['all in place', {}, ''],
@@ -150,6 +150,13 @@ const CASES: readonly (readonly [string, Change, string])[] = [
     'sharing with both',
     shop({ sharing: { namespaces: ['a'], perNamespace: { maxDatabases: 0, maxConnections: 9 } } }),
     '',
+  ],
+  ['compression', shop({ config: { 'loose-binlog-transaction-compression': 'on' } }), 'no compression'],
+  ['compression turned off', shop({ config: { binlog_transaction_compression: 'OFF' } }), ''],
+  [
+    'compression on a standalone member',
+    shop({ size: 1, config: { binlog_transaction_compression: true } }, { bootstrap: { standalone: true } }),
+    'no nodes, no zones',
   ],
   ['no class', { classes: [] }, 'no scratch-class'],
   ['other rules', { rules: [{ spec: { groups: [{ rules: [{ alert: 'Other' }] }] } }] }, 'no alerts'],

@@ -10,6 +10,7 @@ import { verifyName } from '../api/object-names-labels-and-ports.ts';
 import { traitsOf } from '../api/state-traits.ts';
 import { timestamp } from '../api/timestamp.ts';
 import { nextRun } from '../backup/status/next-cron-run.ts';
+import { turnsOn } from '../mysql/config/validate-and-render-options.ts';
 import type { ProductionFacts } from './production-check-inputs.ts';
 
 interface Verdict {
@@ -79,6 +80,7 @@ const CHECKS: Readonly<Record<string, ProductionCheck>> = {
     isShared(facts.mysql.spec)
       ? onceApplied(sharingLimits)(facts, typed)
       : ok('no other namespace is admitted'),
+  compression: onceApplied(compression),
   restart,
   alerts,
   'admission-policy': admissionPolicy,
@@ -276,6 +278,16 @@ function sharingLimits({ mysql: { spec } }: ProductionFacts): Verdict {
   return no(
     `one namespace can take ${limits.maxConnections ? 'any number of databases' : 'all connections'}`,
     `Set ${missing.map((key) => `spec.sharing.perNamespace.${key}`).join(' and ')}`,
+  );
+}
+
+function compression({ mysql: { spec, status } }: ProductionFacts): Verdict {
+  if (!turnsOn(spec.config, 'binlog_transaction_compression'))
+    return ok('spec.config does not compress transactions');
+  if (spec.size <= 1 && status?.bootstrap?.standalone) return ok('a standalone member has no secondaries');
+  return no(
+    'all transactions are compressed, so one that passes the size limit can exhaust the memory of every secondary',
+    'Remove binlog_transaction_compression from spec.config, and set it only in the session of a backfill',
   );
 }
 
