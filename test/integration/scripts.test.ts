@@ -277,15 +277,30 @@ describe('memory.sh', () => {
 
   const standalonePool = async (mib: number, config: Config = {}, first = ': >"$CONFIG/standalone"') => {
     const command = `${first}; memory_options >/dev/null; standalone_option || :`;
-    return (await printed(command, 'memory.max', `${mib * 2 ** 20}`, config)).trim().split('=')[1];
+    const options = await printed(command, 'memory.max', `${mib * 2 ** 20}`, config);
+    return options.match(/(?<==)\w+/g)?.join(' in ');
   };
 
   test("gives a standalone member the message cache's memory, as far as its limit has that", async () => {
     const pools = await Promise.all(
-      [512, 768, 1_024, 2_048, 4_096, 8_192, 65_536].map((mib) => standalonePool(mib)),
+      [512, 768, 1_024, 1_536, 2_048, 4_096, 8_192, 65_536].map((mib) => standalonePool(mib)),
     );
-    assert.deepEqual(pools, ['64M', '224M', '384M', '960M', '2112M', '4672M', '43648M']);
+    assert.deepEqual(pools, [
+      '64M in 1',
+      '64M in 1',
+      '256M in 1',
+      '576M in 1',
+      '800M in 1',
+      '2024M in 8',
+      '4664M in 8',
+      '43648M in 8',
+    ]);
     assert.equal(await standalonePool(1_024, {}, ':'), undefined);
+  });
+
+  test('gives that pool one instance if it must shrink below 1 GiB, which InnoDB refuses for several', async () => {
+    assert.equal((await sizes(2_560))[0], '832M');
+    assert.equal(await standalonePool(2_560), '1040M in 1');
   });
 
   test('leaves that memory to the settings of spec.config that may need it', async () => {
@@ -296,7 +311,7 @@ describe('memory.sh', () => {
       'connection_memory_limit',
     ])
       assert.equal(await standalonePool(1_024, { [name]: 300 }), undefined, name);
-    assert.equal(await standalonePool(1_024, { wait_timeout: 60 }), '384M');
+    assert.equal(await standalonePool(1_024, { wait_timeout: 60 }), '256M in 1');
   });
 
   test('limits a transaction to 1/64 of the memory, and to the default of MySQL', async () => {

@@ -65,7 +65,7 @@ export const abandoningOnReadOnlyTimeout: Rule = (facts) =>
   isOverdue(facts)
     ? failed(
         facts,
-        `it could not be made read-only within ${ATTEMPT_TIMEOUT_MS / 1_000} s, as under LOCK TABLES or a long write, or while its buffer pool is still shrinking`,
+        `it could not be made read-only within ${ATTEMPT_TIMEOUT_MS / 1_000} s, as under LOCK TABLES or a long write, or while an open transaction keeps its buffer pool from shrinking`,
         true,
       )
     : undefined;

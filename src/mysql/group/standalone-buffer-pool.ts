@@ -26,6 +26,12 @@ export async function shrinkBufferPoolForGroup({ server, dialect }: MemberSessio
 
 /** True until InnoDB has finished a resize, for which it may have to write out many dirty pages. */
 export async function isResizingBufferPool({ server }: MemberSession): Promise<boolean> {
-  const status = (await server.value(RESIZE_STATUS)) ?? '';
-  return !/^$|^Completed resizing|^Size did not change|finished resizing/.test(status);
+  return isResizeInProgress((await server.value(RESIZE_STATUS)) ?? '');
 }
+
+/**
+ * Interprets Innodb_buffer_pool_resize_status, which keeps the outcome of the last resize, even of a refused
+ * one, until mysqld restarts. A numeric status exists only from MySQL 8.0.31.
+ */
+export const isResizeInProgress = (status: string): boolean =>
+  !/^$|^Completed resizing|^Size did not change|^Failed|finished resizing/.test(status);

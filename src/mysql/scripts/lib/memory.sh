@@ -48,9 +48,9 @@ server_mib() {
   between 0 "$ample" "$tight"
 }
 # Prints the memory settings for my.cnf, or nothing if the container has no limit. Also sets
-# standalone_mib for standalone_option. Needs versions.sh.
+# larger_pool for standalone_option. Needs versions.sh.
 memory_options() {
-  local limit mib cache connections others pool name transaction
+  local limit mib cache connections others pool chunk name transaction
   limit=$(memory_limit); [ -n "$limit" ] || return 0
   mib=$((limit / 1048576))
   # Group Replication keeps all messages until they fill its message cache, by default 1 GiB. The cache can
@@ -67,12 +67,14 @@ memory_options() {
   pool=$(between 64 $((mib * 2 / 3)) $(((mib * 92 / 100 - others) * 93 / 100)))
   # Divide the buffer pool into 64 chunks, whatever its number of instances. With the default chunk size,
   # InnoDB would round the pool up by as much as 1 GiB.
-  echo "innodb_buffer_pool_chunk_size = $((pool / 64))M"
-  echo "innodb_buffer_pool_size = $((pool / 64 * 64))M"
-  # A standalone member adds most of the message cache's memory to its buffer pool. Limits below 1 GiB have
-  # only a part of that memory, and 512 MiB has none.
-  standalone_mib=$((pool / 64 * 64 + $(between 0 $((cache * 4)) $((mib - 512))) * 5 / 8))
-  standalone_mib=$(between 64 $((mib / 96 * 64)) "$standalone_mib")
+  chunk=$((pool / 64))
+  printf 'innodb_buffer_pool_%s = %sM\n' chunk_size "$chunk" size $((chunk * 64))
+  # A standalone member adds the message cache's budget to its buffer pool, but leaves room for an INSERT of
+  # max_allowed_packet, which takes seven times its size. Limits up to 832 MiB have nothing to add.
+  pool=$(between 64 $((mib * 2 / 3)) $((chunk * 64 + $(between 0 $((cache * 3 - 192)) $((mib - 832))))))
+  # InnoDB rounds the size up to a whole number of chunks in each instance, and does not shrink a pool of
+  # several instances below 1 GiB.
+  larger_pool=(--innodb-buffer-pool-{size=$((pool - pool % (chunk * 8)))M,instances=$((chunk < 16 ? 1 : 8))})
   # Read data files through the kernel's page cache, which uses the memory that is reserved for peaks and
   # gives it back on demand. From 16 GiB, the buffer pool is the larger cache, and would hold the same pages.
   [ "$mib" -ge 16384 ] || echo 'innodb_flush_method = fsync'
@@ -117,13 +119,13 @@ memory_options() {
   echo 'loose_performance_schema_error_size = 0'
   for name in accounts users; do echo "performance_schema_${name}_size = 20"; done
 }
-# Prints the command-line option for the larger buffer pool of a standalone member, unless spec.config may
+# Prints the command-line options for the larger buffer pool of a standalone member, unless spec.config may
 # have another use for that memory. my.cnf keeps the size for a group, to which the reconciler shrinks the
 # pool before it starts one (src/mysql/group/standalone-buffer-pool.ts).
 standalone_option() {
   [ -e "$CONFIG/standalone" ] && can_clone && ! configures_memory &&
     ! configured '(innodb_(buffer_pool|dedicated)|max_connections|connection_memory)' &&
-    echo "${standalone_mib:+--innodb-buffer-pool-size=${standalone_mib}M}"
+    echo "${larger_pool[*]-}"
 }
 # Makes the allocator return freed memory to the kernel. By default, glibc keeps freed blocks of up to 32 MiB,
 # in eight arenas for each core of the node. Some MySQL builds use tcmalloc instead.

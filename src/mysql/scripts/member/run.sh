@@ -49,7 +49,7 @@ write_config() {
   echo "!include $RUN/shared.cnf"
 }
 start_mysqld() {
-  # shellcheck disable=SC2046 # The output is one word or none.
+  # shellcheck disable=SC2046 # Each word of the output is an option.
   set -- $(standalone_option)
   upgrading=''
   if at_least 8.0.0 && holds_57_data; then
