@@ -5,9 +5,7 @@
 
 type Texts = Readonly<Record<string, string>>;
 
-/** The script whose functions all keep their names, because a test calls each of them for every version. */
-const KEPT_SCRIPT = 'versions.sh';
-/** Matches the other functions that tests call or replace by name. */
+/** Matches the functions that tests call or replace by name. */
 const KEPT =
   /^((admin|memory|throughput)_options|standalone_option|(start|stop)_private|make_data|memory_kills|copy_scripts)$/;
 /** Matches a definition. A name without an underscore is left alone, since it may be a word of a message. */
@@ -22,10 +20,7 @@ const BEFORE_COMMAND = String.raw`(?:^|[;&|)]|(?<![(=])\(|[{!] |\b(?:if|elif|the
 export function shortFunctionNames(scripts: Texts): ReadonlyMap<string, string> {
   const all = Object.values(scripts).join('\n');
   const count = (pattern: string) => all.match(new RegExp(pattern, 'gm'))?.length;
-  const defined = Object.entries(scripts).flatMap(([file, text]) =>
-    file === KEPT_SCRIPT ? [] : (text.match(DEFINITION) ?? []),
-  );
-  const names = [...new Set(defined)].filter(
+  const names = [...new Set(all.match(DEFINITION))].filter(
     (name) =>
       !KEPT.test(name) && count(`\\b${name}\\b`) === count(`${name}(?<=${BEFORE_COMMAND}${name})(?![\\w=])`),
   );

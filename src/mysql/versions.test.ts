@@ -4,14 +4,12 @@
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { SCRIPTS } from '../../test/support/scripts.ts';
 import { compareVersions, dialectFor } from './dialect-for-version.ts';
 import type { Dialect } from './dialects/dialect.ts';
-import { readScripts } from './load-and-minify-scripts.ts';
 import { canOpenDataVersion, stepsBetween } from './upgrade-paths.ts';
 
 /**
@@ -22,6 +20,9 @@ const VERSIONS =
   '5.7.22 5.7.44 8.0.11 8.0.12 8.0.13 8.0.14 8.0.16 8.0.17 8.0.20 8.0.21 8.0.22 8.0.23 8.0.26 8.0.27 8.0.28 8.0.29 8.0.30 8.0.35 8.0.41 8.1.0 8.4.3 9.0.1 9.7.4'.split(
     ' ',
   );
+
+/** The source of the scripts, whose functions still have their long names. */
+const SCRIPTS = join(import.meta.dirname, 'scripts/lib');
 
 /** Runs a script that has sourced versions.sh. */
 const bash = (script: string, args: readonly string[], more: NodeJS.ProcessEnv = {}): string =>
@@ -43,7 +44,7 @@ const bash = (script: string, args: readonly string[], more: NodeJS.ProcessEnv =
     },
   );
 
-const FUNCTIONS = [...(readScripts()['versions.sh'] ?? '').matchAll(/^(\w+)\(\)/gm)]
+const FUNCTIONS = [...readFileSync(join(SCRIPTS, 'versions.sh'), 'utf8').matchAll(/^(\w+)\(\)/gm)]
   .map(([, name = '']) => name)
   // The last two functions read the volume, so load-and-minify-scripts.test.ts tests them with one.
   .filter((name) => !['at_least', 'holds_57_data', 'data_version'].includes(name));
