@@ -208,6 +208,16 @@ describe('init.sh, which makes the data directory', () => {
     assert.equal(await obstacle('9.7.4', written(0)), undefined);
   });
 
+  test('refuses only the upgrade past 9.5 if the agent has found MD5() in a table', async () => {
+    const marked = (version: number) => (folder: string) => {
+      written(version)(folder);
+      writeFileSync(join(folder, 'md5-in-tables'), '');
+    };
+    assert.match((await obstacle('9.7.4', marked(80_403))) ?? '', /MD5\(\).*Put back an image of 8\.4\.3/);
+    assert.equal(await obstacle('8.4.9', marked(80_403)), undefined);
+    assert.equal(await obstacle('9.7.4', marked(90_704)), undefined);
+  });
+
   test('keeps a server away from data that it cannot open, and tells the way where the kubelet looks', async () => {
     const holds = (version: string) => `its volume holds data of MySQL ${version}, which MySQL `;
     assert.equal(

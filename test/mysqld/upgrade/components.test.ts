@@ -108,6 +108,12 @@ describe('components', { skip: noBefore || without('classic_hashing', '9.6.0') |
     operator.apply();
   });
 
+  test('the volume itself refuses the new version, as after a tag has moved', async () => {
+    pod.image = INSTALLED;
+    await assert.rejects(pod.run('init.sh'), /a table's definition uses MD5\(\)/);
+    pod.image = BEFORE;
+  });
+
   test('a restore into the new version fails, whether or not MySQL notices the column as it upgrades', async () => {
     for (const [dropped, expected] of [
       ['indexed, checked, filled', /`app`\.`computed`.*name: "h"/],

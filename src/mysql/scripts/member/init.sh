@@ -14,6 +14,10 @@ if [ -d "$DATA/mysql" ]; then
   [ -z "$steps" ] || give_up "$trouble: upgrade to ${steps//$'\n'/, then to } first"
   can_open "$found" || give_up "$trouble: put back an image of $found or later. If the other members are older and ONLINE, delete this volume claim" \
     'and this pod instead: its data are lost, and the new member gets theirs'
+  # The agent keeps this marker (src/agent/adapters/tables/find-hashing-in-tables.ts). It means nothing once
+  # the data is upgraded.
+  [ ! -e "$DATA/md5-in-tables" ] || has_builtin_md5 || (MYSQLD_VERSION=$found; ! has_builtin_md5) ||
+    give_up "$trouble: a table's definition uses MD5() or SHA1(). Put back an image of $found, and see status.classicHashingUses"
   exit 0
 fi
 if [ -e "$DATA" ] && [ -n "$(ls -A "$DATA")" ]; then

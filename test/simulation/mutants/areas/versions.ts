@@ -19,6 +19,14 @@ export const versions: readonly Guard[] = [
     killers: ['src/controller/features/components/decide.test.ts'],
   },
   {
+    name: 'md5-on-volume',
+    against: 'a tag that moves to 9.7 makes a table with a stored column of MD5() unreadable',
+    file: 'src/mysql/scripts/member/init.sh',
+    find: '[ ! -e "$DATA/md5-in-tables" ]',
+    replace: 'true',
+    killers: ['test/integration/scripts.test.ts'],
+  },
+  {
     name: 'oldest-member',
     against: 'an upgrade that has begun cannot be taken back',
     file: 'src/controller/facts/facts.ts',
