@@ -18,29 +18,23 @@ export const canUpgradePastMd5 = (version: string): boolean =>
 
 export const HASHING_REMEDY = 'use SHA2() there, or a plain column that a trigger fills';
 
-const candidates = (
-  kind: string,
-  name: string,
-  expression: string,
-  from: string,
-  condition = 'TRUE',
-): string =>
-  `SELECT TABLE_SCHEMA, TABLE_NAME, '${kind}' AS kind, ${name}, CONVERT(${expression} USING utf8mb4) AS expression
-    FROM information_schema.${from} WHERE ${condition} AND TABLE_SCHEMA NOT IN (${SERVER_SCHEMAS.map(quoteText)})
-    AND (${expression} LIKE '%md5(%' OR ${expression} LIKE '%sha(%') ORDER BY 1, 2, 4`;
+/** An SQL condition for a user's expression that may call the functions. The server stores SHA1() as `sha(`. */
+const mayCall = (expression: string, schema = 'TABLE_SCHEMA'): string =>
+  `${schema} NOT IN (${SERVER_SCHEMAS.map(quoteText)}) AND (${expression} LIKE '%md5(%' OR ${expression} LIKE '%sha(%')`;
 
-/** The queries for expressions that may call the functions. The server stores SHA1() as `sha(`. */
+/**
+ * Queries for the database, table, kind, name and expression of each candidate. A check comes without its
+ * table, because a join with TABLE_CONSTRAINTS takes quadratic time. Its name is unique in its database.
+ */
 const QUERIES = [
-  candidates('column', 'COLUMN_NAME', 'GENERATION_EXPRESSION', 'COLUMNS'),
-  candidates('default of', 'COLUMN_NAME', 'COLUMN_DEFAULT', 'COLUMNS', "EXTRA LIKE '%DEFAULT_GENERATED%'"),
-  candidates('index', 'INDEX_NAME', 'EXPRESSION', 'STATISTICS'),
-  candidates(
-    'check',
-    'CONSTRAINT_NAME',
-    'CHECK_CLAUSE',
-    'CHECK_CONSTRAINTS JOIN information_schema.TABLE_CONSTRAINTS USING (CONSTRAINT_SCHEMA, CONSTRAINT_NAME)',
-    "CONSTRAINT_TYPE = 'CHECK'",
-  ),
+  `SELECT TABLE_SCHEMA, TABLE_NAME, 'column', COLUMN_NAME, CONVERT(GENERATION_EXPRESSION USING utf8mb4)
+    FROM information_schema.COLUMNS WHERE ${mayCall('GENERATION_EXPRESSION')}`,
+  `SELECT TABLE_SCHEMA, TABLE_NAME, 'default of', COLUMN_NAME, CONVERT(COLUMN_DEFAULT USING utf8mb4)
+    FROM information_schema.COLUMNS WHERE ${mayCall('COLUMN_DEFAULT')} AND EXTRA LIKE '%DEFAULT_GENERATED%'`,
+  `SELECT TABLE_SCHEMA, TABLE_NAME, 'index', INDEX_NAME, CONVERT(EXPRESSION USING utf8mb4)
+    FROM information_schema.STATISTICS WHERE ${mayCall('EXPRESSION')}`,
+  `SELECT CONSTRAINT_SCHEMA, '' AS no_table, 'check', CONSTRAINT_NAME, CONVERT(CHECK_CLAUSE USING utf8mb4)
+    FROM information_schema.CHECK_CONSTRAINTS WHERE ${mayCall('CHECK_CLAUSE', 'CONSTRAINT_SCHEMA')}`,
 ];
 
 const QUOTED = new RegExp(`${QUOTED_TEXT}|${QUOTED_NAME}`, 'g');
@@ -56,6 +50,7 @@ export async function findHashingInTables(
   const uses = new Set<string>();
   for (const query of QUERIES)
     for (const [schema = '', name = '', kind, part = '', expression = ''] of await rowsOf(query))
-      if (callsHash(expression)) uses.add(`${shownTable({ schema, name })} (${kind} ${shownName(part)})`);
-  return [...uses];
+      if (callsHash(expression))
+        uses.add(`${name ? shownTable({ schema, name }) : shownName(schema)} (${kind} ${shownName(part)})`);
+  return [...uses].sort();
 }
