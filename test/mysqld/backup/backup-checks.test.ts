@@ -107,4 +107,10 @@ describe('clone.sh', { skip: noMysqld || without('clone', '8.0.17') }, () => {
     await job.configure({ 'loose_validate_password.policy': 'LOW' });
     await job.finish('clone.sh');
   });
+
+  test('accepts weak passwords in the Secret with spec.components, and with the policy as a plugin', async () => {
+    const job = await jobFor(member);
+    await job.configure({ plugin_load_add: 'validate_password.so' });
+    await job.finish('clone.sh', { MYSQL_COMPONENTS: 'classic_hashing' });
+  });
 });

@@ -14,7 +14,7 @@ import { INSTALLED, type Installation } from './installation.ts';
 import { freePorts, Pod, podFolder, removeFolder } from './pod.ts';
 import { sharedTemplate } from './template.ts';
 
-const ROOT_PASSWORD = 'the root’s "own" $word';
+export const ROOT_PASSWORD = 'the root’s "own" $word';
 
 /** The accounts that the operator makes. Their passwords hold the characters that are hard to quote. */
 export const ACCESS: Access = {

@@ -9,11 +9,11 @@ import { eventually, eventuallyPasses } from '../../support/eventually.ts';
 import { exits } from '../../support/plugin.ts';
 import { requiresKubectl } from '../../support/requires.ts';
 import { aMysql } from '../../support/settings.ts';
-import { answers, Machine } from '../support/group.ts';
+import { ACCESS, answers, Machine, ROOT_PASSWORD } from '../support/group.ts';
 import { BEFORE, INSTALLED, noBefore, without } from '../support/installation.ts';
 import { type Operator, operatorOf } from '../support/operator.ts';
 import { servePlugin } from '../support/plugin-server.ts';
-import type { Pod } from '../support/pod.ts';
+import { type Pod, sqlAs } from '../support/pod.ts';
 
 const MD5_OF_A = '0cc175b9c0f1b6a831c399e269772661';
 const table = (name: string, more: string) =>
@@ -96,7 +96,7 @@ describe('components', { skip: noBefore || without('classic_hashing', '9.6.0') |
     await eventuallyPasses('the status lists them', 60, async () => {
       await reconciled();
       assert.deepEqual(operator.status()?.classicHashingUses, [
-        'app.checked (check c)',
+        'app (check c)',
         'app.computed (column h)',
         'app.filled (default of h)',
         'app.indexed (index k)',
@@ -173,14 +173,14 @@ describe('components', { skip: noBefore || without('classic_hashing', '9.6.0') |
 
   test('the declared components replace the others and get their variables, and a misspelt one is named', async () => {
     await pod.sql("INSTALL COMPONENT 'file://component_query_attributes'");
-    await pod.configure({ 'loose-validate_password.policy': 'LOW' });
+    await pod.configure({ 'loose-validate_password.length': 25 });
     await restartWith(['misspelt', 'connection_control', 'validate_password']);
     assert.deepEqual(await installed(), ['classic_hashing', 'connection_control', 'validate_password']);
     assert.deepEqual(
       await values(
-        'SELECT @@validate_password.policy, COUNT(*) FROM performance_schema.connection_control_failed_login_attempts',
+        'SELECT @@validate_password.policy, @@validate_password.length, COUNT(*) FROM performance_schema.connection_control_failed_login_attempts',
       ),
-      ['LOW', 0],
+      ['MEDIUM', 25, 0],
     );
     operator = operatorOf([pod]);
     operator.apply({}, { components: ['misspelt', 'connection_control'] });
@@ -188,6 +188,16 @@ describe('components', { skip: noBefore || without('classic_hashing', '9.6.0') |
       /names misspelt, which is not installed on db-0/.test((await operator.until('Healthy')).message),
     );
     assert.equal(operator.status()?.unloggedWrites?.signs, undefined);
+  });
+
+  test("the Secret's weak passwords pass the declared policy, which still holds for other accounts", async () => {
+    assert.doesNotMatch(pod.log, /does not satisfy the current policy/);
+    await pod.setSecret(ACCESS.operator.password, 'r', ROOT_PASSWORD);
+    await eventuallyPasses('the password is set, and the policy is back', 30, async () => {
+      await sqlAs(ACCESS.replication.user, 'r', pod.port, ['DO 0']);
+      assert.deepEqual(await values('SELECT @@validate_password.length'), [25]);
+    });
+    await assert.rejects(pod.sql("CREATE USER weak IDENTIFIED BY 'r'"), { errno: 1819 });
   });
 
   test('a start with an unchanged list does not restart', async () => {

@@ -16,7 +16,7 @@ const REFUSED: readonly (readonly [RegExp, string])[] = [
 export const componentSpecErrors = (facts: Facts): readonly string[] => [
   ...refusedNames(facts.spec),
   ...variablesWithoutLoose(facts.spec),
-  ...passwordPolicyErrors(facts),
+  ...passwordPolicyErrors(facts.spec),
   ...refusedUpgrade(facts),
 ];
 

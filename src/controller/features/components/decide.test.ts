@@ -19,12 +19,8 @@ function publishing(cluster: ReturnType<typeof aCluster>, name: string, ...value
   return { ...facts, online };
 }
 
-function errorsOf(spec: Partial<MysqlSpec>, password = 'Generated-1'.repeat(2)): string {
-  const observed = aCluster(spec).online().observed();
-  const account = { user: 'any', password };
-  const access = { ...(observed.access ?? assert.fail()), operator: account, replication: account };
-  return componentSpecErrors(factsOf({ ...observed, access })).join();
-}
+const errorsOf = (spec: Partial<MysqlSpec>): string =>
+  componentSpecErrors(factsOf(aCluster(spec).online().observed())).join();
 
 test('a component or plugin that only some members have is named, but a silent agent is no difference', () => {
   const more = { components: ['query_attributes'], plugins: ['rewriter.so'] };
@@ -43,18 +39,22 @@ test('names and variables that would harm a member are refused', () => {
   assert.equal(errorsOf({ config }), '');
 });
 
-test("validate_password is refused if it would reject the operator's passwords", () => {
+test('validate_password is refused if it would reject generated passwords', () => {
   const components = ['validate_password'];
   assert.equal(errorsOf({ components }), '');
   assert.match(
     errorsOf({ components, config: { 'loose-validate_password.length': 26 } }),
     /length would reject/,
   );
-  assert.match(errorsOf({ components }, 'onlyletters'), /operator-password of the Secret db-credentials/);
-  assert.equal(
-    errorsOf({ components, config: { 'loose-validate_password.policy': 'LOW' } }, 'onlyletters'),
-    '',
-  );
+  const config = { 'loose-validate_password.number_count': 2 };
+  assert.match(errorsOf({ components, config }), /number_count .* 1 or less/);
+  assert.equal(errorsOf({ components, config: { ...config, 'loose-validate_password.policy': 'LOW' } }), '');
+});
+
+test('MD5() in a table does not invalidate the image that runs, even if its tag names no version', () => {
+  const cluster = aCluster({ image: 'mysql:lts' }).online().status({ classicHashingUses: USES });
+  const facts = { ...factsOf(cluster.observed()), oldestVersion: '8.4.9' };
+  assert.deepEqual([hashingInTables(facts), componentSpecErrors(facts)], [USES, []]);
 });
 
 test('a stopped Mysql with MD5() in a table takes only an image whose tag is below 9.6', () => {

@@ -89,6 +89,8 @@ private_config() {
   # The copy may have the validate_password component, whose defaults could reject passwords that the members
   # accept. Its tables and its log may need the members' plugins, such as the MeCab full-text parser.
   while read -r line; do [[ ${line%%=*} != *@(validate_password|plugin_load_add|mecab)* ]] || echo "loose_${line#loose_}"; done <"$CONFIG/my.cnf"
+  # Turn off the plugin validate_password. No data needs it, and it may reject passwords that predate it.
+  echo loose_validate_password=OFF
   # finish_clone searches for a message that mysqld logs only at this verbosity.
   [ ! -e "$DATA/$UNFINISHED" ] || echo 'log_error_verbosity = 3'
   private_memory_options

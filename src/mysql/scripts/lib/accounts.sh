@@ -23,6 +23,17 @@ account() {
 }
 # grant_all NAME [HOST]: Prints the SQL that grants all privileges to an account.
 grant_all() { echo "GRANT ALL ON *.* TO '$1'@'${2:-%}' WITH GRANT OPTION;"; }
+# set_policy ASSIGNMENT: With spec.components, prints SQL that runs the assignment for each variable of
+# validate_password that can reject a password. % stands for the variable. The statement is prepared, because
+# it would not parse on a server without that component.
+set_policy() {
+  local name list=''
+  has_components && [ -n "${MYSQL_COMPONENTS:-}" ] || return 0
+  # The counts come first, because they set a minimum for the length.
+  for name in {mixed_case,number}_count length policy; do list+=,${1//\%/validate_password.$name}; done
+  lines "SELECT IF(COUNT(*)*VALIDATE_PASSWORD_STRENGTH('four'),'SET ${list:1}','DO 0') INTO @s FROM mysql.component WHERE component_urn LIKE '%validate_password';" \
+    'PREPARE s FROM @s;' 'EXECUTE s;'
+}
 
 root_key='root-password'; [ ! -e "$CREDENTIALS/user-root-password" ] || root_key='user-root-password'
 # Read all passwords before printing anything. If one is missing, the script must fail instead of printing an
@@ -56,6 +67,9 @@ echo "ALTER USER 'mysql'@'localhost' IDENTIFIED WITH auth_socket AS '$local_user
 grant_all mysql localhost
 # Include FILE before a rejected password can abort the init_file.
 [ -z "${2:-}" ] || cat "$2"
+# Suspend the policy for the Secret's passwords. A weak root password would otherwise abort the init_file of
+# every member before it loads the certificate, and fail every backup.
+set_policy '@%=@@%,GLOBAL %=0'
 account mysql_operator "$operator"
 grant_all mysql_operator
 account mysql_replication "$replication"
@@ -64,6 +78,7 @@ account root "$root"
 grant_all root
 # IF EXISTS is needed because some users drop root@localhost.
 printf "ALTER USER IF EXISTS 'root'@'localhost' %s %s;\n" "$(identified_by "$root")" "$(account_rules)"
+set_policy 'GLOBAL %=@%'
 exporter="'mysql_metrics'@'127.0.0.1'"
 if [ -n "$metrics" ]; then
   account mysql_metrics "$metrics" 127.0.0.1

@@ -1,12 +1,13 @@
 # shellcheck shell=bash
 # Installs MySQL components at the start of a member or a Job's server, because INSTALL COMPONENT is not
-# replicated (docs/adr/0045). src/controller/features/components/desired.ts sets the two variables.
+# replicated (docs/adr/0045). src/controller/features/components/desired.ts sets MYSQL_COMPONENTS and
+# MYSQL_CLASSIC_HASHING.
 
 # component_statements [MAY_RESTART]: Prints the statements for an init_file. They write no GTID, and ignore a
 # component that is installed already or missing from the image.
 #
-# With MAY_RESTART and spec.components, they also remove all other components, and restart the server if that
-# list has changed anything. mysqld reads a component's options only if it is installed before the start.
+# With MAY_RESTART and spec.components, they also remove all other components, and restart the server if any
+# was added or removed. mysqld reads a component's options only if it is installed before the start.
 component_statements() {
   local name names=${MYSQL_COMPONENTS:-} body='' kept="''" digest='(SELECT SUM(CRC32(component_urn)) FROM component)'
   has_builtin_md5 || [ "${MYSQL_CLASSIC_HASHING:-}" = off ] || names+=' classic_hashing'
