@@ -18,7 +18,7 @@ export const canUpgradePastMd5 = (version: string): boolean =>
 
 export const HASHING_REMEDY = 'use SHA2() there, or a plain column that a trigger fills';
 
-/** An SQL condition for a user's expression that may call the functions. The server stores SHA1() as `sha(`. */
+/** An SQL condition for an expression that may call the functions. The server stores SHA1() as `sha(`. */
 const mayCall = (expression: string, schema = 'TABLE_SCHEMA'): string =>
   `${schema} NOT IN (${SERVER_SCHEMAS.map(quoteText)}) AND (${expression} LIKE '%md5(%' OR ${expression} LIKE '%sha(%')`;
 
