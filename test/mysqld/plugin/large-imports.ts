@@ -81,7 +81,7 @@ export function testLargeImports(
     await sql('CREATE TABLE t (id BIGINT PRIMARY KEY, n BIGINT)', 'INSERT INTO t VALUES (1, 100)');
     const rows = many(4_000, (id) => `(${id},1)`);
     const script = `CREATE TABLE early (id INT PRIMARY KEY); SET autocommit = 0; LOCK TABLES t WRITE;
-      INSERT IGNORE INTO t VALUES ${rows};
+      INSERT INTO t VALUES ${rows.slice(1)}; INSERT IGNORE INTO t VALUES ${rows};
       REPLACE INTO t VALUES ${many(4_000, (id) => `(${id + 1},2)`)};
       INSERT INTO t VALUES ${many(5, () => `${rows}`)} ON DUPLICATE KEY UPDATE n = n + VALUES(n);
       UNLOCK TABLES;`;
@@ -91,6 +91,35 @@ export function testLargeImports(
     );
     await exits(0, load(script, '--split-transactions'));
     assert.equal(await values('COUNT(*), SUM(n), MAX(n)', 't'), '4001 28100 105');
+  });
+
+  test('a dump with a CALL, a savepoint and the current time loads, unless the CALL may roll back', async () => {
+    await sql(
+      'CREATE TABLE t (id BIGINT PRIMARY KEY, Größe BIGINT, made DATETIME)',
+      'CREATE PROCEDURE tidy() DELETE FROM t WHERE id = 1',
+      'CREATE PROCEDURE undo_all() ROLLBACK',
+    );
+    const insert = (from: number) =>
+      `INSERT INTO t VALUES ${many(2_300, (id) => `(${from + id},1,CURRENT_TIMESTAMP)`)}`;
+    const dump = (procedure: string) => `-- MySQL dump 10
+      BEGIN; ${insert(0)}; SAVEPOINT s; ${insert(10_000)}; ROLLBACK TO s; ${insert(2_300)};
+      CALL ${procedure}(); COMMIT;\n-- Dump completed`;
+    await assertRefused(dump('undo_all'), /line 3 may roll it back/);
+    await exits(0, load(dump('tidy')));
+    assert.equal(await values('COUNT(made), MAX(id)', 't'), '4599 4600');
+    await assertRefused('DELETE FROM t;', /deleting the rows/);
+  });
+
+  test('a large INSERT IGNORE or upsert loads whole if the table has most of its rows', async () => {
+    const rows = many(4_000, (id) => `(${id},1)`);
+    await sql(
+      'CREATE TABLE t (id BIGINT PRIMARY KEY, n BIGINT)',
+      ...[1, 1_000, 2_000, 3_000].map((at) => `REPLACE t VALUES ${rows.slice(at, at + 1_000)}`),
+    );
+    const script = `INSERT IGNORE t VALUES ${rows}; REPLACE t VALUES ${rows};
+      INSERT t VALUES ${rows} ON DUPLICATE KEY UPDATE n = VALUES(n);`;
+    await exits(0, load(script));
+    assert.equal(await values('COUNT(*)', 't'), '4000');
   });
 
   test('a script keeps its LAST_INSERT_ID(), its rollbacks and its atomic transaction', async () => {

@@ -26,7 +26,7 @@ export interface TransactionFacts {
   textBytes: number;
   /** True if it is one statement outside a transaction, and too long to be sent whole. */
   exceedsPacket: boolean;
-  /** True if all its rows are in the output of a dump tool, which does not rely on being atomic. */
+  /** True if it has rows from the output of a dump tool, which does not rely on being atomic. */
   isInDump: boolean;
   /** Why a failure between two parts would leave earlier data half changed. */
   touchesData?: string;
@@ -61,7 +61,7 @@ export function decideSplit(facts: TransactionFacts, limits: SizeLimits, isReque
   if (facts.exceedsPacket || facts.high > limits.transactionLimitBytes) return 'split';
   const part = partSize(limits);
   const isLarge = facts.high > part.high || facts.textBytes > part.textBytes;
-  return isLarge && (isRequested || (facts.isInDump && !facts.doesMore)) ? 'split' : 'keep';
+  return isLarge && isAllowed ? 'split' : 'keep';
 }
 
 function keepOrRefuse(facts: TransactionFacts, limits: SizeLimits, reason: string): Decision {

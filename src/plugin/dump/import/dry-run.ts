@@ -14,6 +14,7 @@ import { ADVICE } from './error-advice.ts';
 import type { SplitPlanner } from './plan-splits.ts';
 import { isSystemSchema, type Rewriter } from './rewrite.ts';
 import { programKind } from './rewrite-routine-types-and-engines.ts';
+import { RowCounts } from './track-row-counts.ts';
 import { SchemaObjectTracker, type ServerObjects } from './track-schema-objects.ts';
 import { refusalsOf } from './unsupported-statements.ts';
 import type { ServerError, TrialRun } from './validate-on-server.ts';
@@ -55,6 +56,7 @@ export class DryRun {
   readonly #probe: Pick<TrialRun, 'judge' | 'lacksFunction'>;
   readonly #obstacles: ImportMessages;
   readonly #planner: SplitPlanner;
+  readonly #rowCounts = new RowCounts();
   readonly #outstanding: Promise<unknown>[] = [];
   readonly #functions = new Map<string, Promise<boolean>>();
 
@@ -89,7 +91,7 @@ export class DryRun {
     const getsTrial = found.length === 0 && kind !== 'rows' && sql.text.length <= MAX_TRIAL_BYTES;
     const own = sql.with(sent ?? sql.text);
     if (!isSystemSchema(database)) found.push(...this.#catalog.see({ ...statement, sql: own }));
-    if (sent) found.push(...missingFeatures(statement, this.#server));
+    if (sent) found.push(...missingFeatures(statement, this.#server), ...this.#rowCounts.see(sql));
     if (sent) await this.#planner.see({ ...statement, sql: own });
     for (const why of found) this.#obstacles.add(why, line);
     if (!sent || !getsTrial) return;

@@ -3,7 +3,7 @@
  * unique key. Their SQL text can be several times smaller or larger than that.
  */
 
-import { type ColumnDefinition, columnsOf } from '../parse/create-table.ts';
+import { COLUMN, type ColumnDefinition, columnsOf } from '../parse/create-table.ts';
 import type { InsertHead, Row } from '../parse/insert-rows.ts';
 import type { MaskedSql } from '../parse/search-outside-quotes.ts';
 
@@ -18,6 +18,12 @@ export interface Estimate {
 
 export interface ColumnLayout {
   readonly name: string;
+  /** The name as the table's definition spells it, with its quotes. */
+  readonly sqlName: string;
+  /**
+   * How a value's size follows from its literal. `recoded text` may be stored in a character set other than
+   * UTF-8, and `encoded` is JSON or a geometry.
+   */
   readonly storage: 'fixed' | 'bytes' | 'text' | 'recoded text' | 'encoded' | 'unknown';
   /** The size of a fixed-size value, or the overhead of another. */
   readonly base: Estimate;
@@ -40,6 +46,7 @@ const KEY: Estimate = { low: 14, high: 32 };
 export const UNKNOWN_LAYOUT: TableLayout = { columns: [], perRow: { low: KEY.low, high: 512 } };
 const UNKNOWN_COLUMN: ColumnLayout = {
   name: '',
+  sqlName: '',
   storage: 'unknown',
   base: { low: 0, high: 32 },
   defaultBytes: 0,
@@ -48,6 +55,8 @@ const UNKNOWN_COLUMN: ColumnLayout = {
 };
 /** A shorter string in an unknown column may be a date, a number or an ENUM value, which take less space. */
 const LONG_VALUE_BYTES = 1_024;
+/** The most bytes that one byte of a literal takes when it is stored. JSON reaches this. */
+const MAX_GROWTH = 5;
 
 /** The sizes follow "Data Type Storage Requirements" in MySQL's manual. The first match wins. */
 const TYPES: readonly (readonly [
@@ -78,6 +87,7 @@ function columnLayout({ name, type, definition }: ColumnDefinition, create: Mask
     : (/\bDEFAULT\s*(\S+)/i.exec(definition.mask)?.[1]?.length ?? 0);
   return {
     name,
+    sqlName: definition.match(COLUMN)[2] ?? '',
     storage: storage === 'text' && create.is(OTHER_CHARACTER_SET) ? 'recoded text' : storage,
     base: { low, high },
     defaultBytes: high + (storage === 'fixed' ? 0 : 2 * characters),
@@ -127,9 +137,9 @@ function contentSize(value: string, storage: ColumnLayout['storage']): Estimate 
       return { low: NOT_ASCII.test(value) ? bytes / 3 : bytes, high: value.length * 4 };
     case 'encoded':
       // The binary form of JSON drops white space, but adds a type and an offset to each element.
-      return { low: bytes / 4, high: value.length * 5 };
+      return { low: bytes / 4, high: value.length * MAX_GROWTH };
     case 'unknown':
-      return { low: bytes < LONG_VALUE_BYTES ? 0 : bytes, high: value.length * 5 };
+      return { low: bytes < LONG_VALUE_BYTES ? 0 : bytes, high: value.length * MAX_GROWTH };
   }
 }
 
@@ -138,6 +148,19 @@ export const statementSize = ({ columns }: TableLayout): Estimate => ({
   low: 70 + columns.length,
   high: columns.reduce((sum, { name }) => sum + name.length + 8, 256),
 });
+
+/**
+ * Returns a generous size for the rows of an INSERT without parsing them, which is several times faster. It
+ * takes each parenthesis for the start of a row.
+ */
+export function roughSize({ text }: MaskedSql, layout: TableLayout): number {
+  const { columns, perRow } = layout;
+  let rows = 0;
+  for (let at = text.indexOf('('); at >= 0; at = text.indexOf('(', at + 1)) rows += 1;
+  const emptyRow = columns.reduce((sum, { defaultBytes }) => sum + defaultBytes, perRow.high);
+  const copies = columns.filter(({ mayCopyRow }) => mayCopyRow).length;
+  return statementSize(layout).high + rows * emptyRow + (MAX_GROWTH + copies) * text.length;
+}
 
 /** Returns a function that estimates each row of the INSERT that begins with `head`. */
 export function rowEstimator({ columns, perRow }: TableLayout, head: InsertHead): (row: Row) => Estimate {

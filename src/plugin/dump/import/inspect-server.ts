@@ -41,6 +41,7 @@ export async function describeTarget(session: SqlSession): Promise<ImportTarget>
     tablespaces,
     keyring,
     triggers,
+    procedures,
     [[autocommit, compressesLog] = []],
     [[longest, collation = '', transactionLimit, needsKeys] = []],
   ] = await Promise.all([
@@ -57,6 +58,7 @@ export async function describeTarget(session: SqlSession): Promise<ImportTarget>
     from("INNODB_TABLESPACES_BRIEF WHERE SPACE_TYPE = 'General'", 'NAME'),
     session.rows('SELECT 1 /*!80024 FROM performance_schema.keyring_component_status */'),
     from('TRIGGERS', 'DISTINCT EVENT_OBJECT_SCHEMA, EVENT_OBJECT_TABLE'),
+    from("ROUTINES WHERE ROUTINE_TYPE = 'PROCEDURE'", 'ROUTINE_NAME, ROUTINE_DEFINITION'),
     session.rows('SELECT @@GLOBAL.autocommit /*!80020 , @@GLOBAL.binlog_transaction_compression */'),
     session.rows(`SELECT @@max_allowed_packet, @@collation_server,
         IF(${IS_IN_GROUP}, ${TRANSACTION_LIMIT}, 0), ${IS_IN_GROUP} AND NOT
@@ -79,6 +81,7 @@ export async function describeTarget(session: SqlSession): Promise<ImportTarget>
     tablespaces: tablespaces.flat(),
     hasKeyring: keyring.length > 0 || plugins.flat().some((name) => name.startsWith('keyring_')),
     tablesWithTriggers: triggers.map((row) => row.join('.')),
+    procedures,
     autocommit: autocommit === '1',
     compressesLog: compressesLog === '1',
     longest: Math.min(Number(longest), MAX_STATEMENT_BYTES),

@@ -13,6 +13,10 @@ import {
 export interface InsertMeasure extends Estimate {
   /** True if the statement has the same effect as several statements with a part of its rows each. */
   readonly isDivisible: boolean;
+  /** True if the rows use the current time, which would differ between the parts. */
+  readonly readsClock: boolean;
+  /** True with IGNORE, REPLACE or ON DUPLICATE KEY UPDATE, which may leave an existing row as it is. */
+  readonly maySkipRows: boolean;
   /** The text after the rows, such as an ON DUPLICATE KEY UPDATE clause. */
   readonly tail: string;
   /** A low estimate of the largest row in the binary log. */
@@ -29,6 +33,7 @@ export function measureInsert(sql: MaskedSql, layout: TableLayout): InsertMeasur
   let { low, high } = statementSize(layout);
   let end = head.text.length;
   let isConstant = true;
+  let readsClock = false;
   let largestRowBytes = 0;
   let longestRow = 0;
   for (const row of rowsOf(sql, head)) {
@@ -37,6 +42,7 @@ export function measureInsert(sql: MaskedSql, layout: TableLayout): InsertMeasur
     high += size.high;
     end = row.end;
     isConstant &&= row.isConstant;
+    readsClock ||= row.readsClock;
     largestRowBytes = Math.max(largestRowBytes, size.low, longValueBytes(row));
     longestRow = Math.max(longestRow, row.end - row.from);
   }
@@ -49,6 +55,8 @@ export function measureInsert(sql: MaskedSql, layout: TableLayout): InsertMeasur
     // The log divides the rows into events of 8 KiB, whose headers add less than 2%.
     high: high * versions * 1.02,
     isDivisible,
+    readsClock,
+    maySkipRows: versions === 2 || /^[\w\s/*!]*\bIGNORE\b/i.test(head.text),
     tail,
     largestRowBytes,
     longestPartBytes: isDivisible ? head.text.length + longestRow + tail.length : sql.text.length,

@@ -29,6 +29,10 @@ async function imported(script: string, options: Options = {}) {
     longest: 1e6,
     transactionLimitBytes: 100_000,
     tablesWithTriggers: ['shop.watched'],
+    procedures: [
+      ['verify', 'CALL Discard()'],
+      ['discard', 'ROLLBACK'],
+    ],
     ...options,
   };
   const chunks = (text.match(/.{1,4000}/gs) ?? []).map((chunk) => Buffer.from(chunk));
@@ -48,7 +52,9 @@ async function imported(script: string, options: Options = {}) {
 function cases(outcome: string, scripts: readonly (string | readonly [string, Options])[]): void {
   for (const entry of scripts) {
     const [script, options] = typeof entry === 'string' ? [entry] : entry;
-    test(JSON.stringify(entry), async () => assert.equal((await imported(script, options)).outcome, outcome));
+    test(JSON.stringify(entry).slice(0, 200), async () =>
+      assert.equal((await imported(script, options)).outcome, outcome),
+    );
   }
 }
 
@@ -58,6 +64,14 @@ describe('splits', () =>
     'SET autocommit=0; REPLACE t MANY; SET autocommit=1;',
     'BEGIN; DELETE FROM t; INSERT IGNORE t MANY; COMMIT;',
     'BEGIN; INSERT t MANY; CREATE TABLE u (a INT); ROLLBACK;',
+    'CREATE TABLE value (a TEXT); INSERT INTO value (a) MANY;',
+    `${DUMP}BEGIN; UPDATE live SET a = 1; INSERT live FEW; COMMIT;${END}`,
+    `${DUMP}BEGIN; CALL verify(); INSERT t MANY; CALL tidy(); EXECUTE s; COMMIT;${END}`,
+    `${DUMP}BEGIN; SAVEPOINT unused; INSERT t MANY; COMMIT;${END}`,
+    `${DUMP}SET autocommit = @unknown; INSERT t MANY; COMMIT;${END}`,
+    `${DUMP}INSERT t MANY,(CURRENT_TIMESTAMP),(NOW(6)),(@@hostname),(@n := @n + 1);${END}`,
+    `${DUMP}CREATE TABLE u (a BINARY(255)); INSERT u VALUES ${Array(400).fill('(1)')};${END}`,
+    `BEGIN;\n${DUMP}INSERT live MANY;${END}\nINSERT live FEW; COMMIT;`,
     'TRUNCATE live; INSERT live MANY;',
     'DELETE FROM live; INSERT live MANY;',
     'DROP TABLE a, `live`; CREATE TABLE IF NOT EXISTS live (a TEXT); INSERT live MANY;',
@@ -77,7 +91,8 @@ describe('keeps', () =>
     'BEGIN; INSERT t FEW; CALL finish();',
     'CREATE TEMPORARY TABLE live (a TEXT); INSERT live MANY;',
     `${DUMP}BEGIN; INSERT t MANY; ROLLBACK;${END}`,
-    `${DUMP}BEGIN; UPDATE live SET a = 1; INSERT live FEW; COMMIT;${END}`,
+    'INSERT IGNORE live MANY; REPLACE live MANY; INSERT live MANY ON DUPLICATE KEY UPDATE a = VALUES(a);',
+    `${DUMP}BEGIN; INSERT t FEW; CALL verify(); COMMIT;${END}`,
     ['INSERT t MANY; ROLLBACK;', { autocommit: false, isRequested: true }],
     ['BEGIN; INSERT live MANY; COMMIT;', { transactionLimitBytes: Infinity }],
     ['INSERT live MANY;', { compressesLog: true }],
@@ -96,18 +111,23 @@ describe('refuses', () => {
     ['CREATE TRIGGER g BEFORE INSERT ON t FOR EACH ROW DO 1; INSERT t MANY;', /has a trigger/],
     ['BEGIN; DELETE FROM live; INSERT t MANY; COMMIT;', /does more than insert/],
     ['BEGIN; INSERT t MANY;\nUPDATE live SET a = 1; COMMIT;', /line 2 does more/],
-    ['BEGIN; SAVEPOINT s; INSERT t MANY; COMMIT;', /savepoint/, { isRequested: true }],
-    ['BEGIN; INSERT t MANY; CALL p(); COMMIT;', /may commit or roll back/, { isRequested: true }],
-    ["XA START 'a'; INSERT t MANY; XA END 'a'; XA COMMIT 'a' ONE PHASE;", /may commit/],
+    ['BEGIN; SAVEPOINT s; INSERT t MANY; RELEASE SAVEPOINT s; COMMIT;', /savepoint/, { isRequested: true }],
+    ['BEGIN; INSERT t MANY; CALL tidy(); COMMIT;', /does more.*--split-transactions/],
+    ['BEGIN; INSERT t MANY; CALL verify(); COMMIT;', /may roll it back/, { isRequested: true }],
+    ['CREATE PROCEDURE p() ROLLBACK; BEGIN; INSERT t MANY; CALL p; COMMIT;', /may roll it back/],
+    ["PREPARE s FROM 'CALL verify'; BEGIN; INSERT t MANY; EXECUTE s; COMMIT;", /may roll it back/],
+    ['INSERT t MANY,(NOW());', /current time.*--split-transactions/],
+    ['INSERT IGNORE watched MANY;', /has a trigger/],
+    ["XA START 'a'; INSERT t MANY; XA END 'a'; XA COMMIT 'a' ONE PHASE;", /XA transaction/],
     ['BEGIN; INSERT t FEW;', /ends inside a transaction/],
     ['INSERT live FEW;', /has 17 kB.* is 10 kB.*other rows/, { longest: 10_000 }],
     ['INSERT t FEW;', /a row has 3 kB.*max_allowed_packet/, { longest: 2_000 }],
-    ['INSERT t MANY,(NOW());', /cannot be split/, { longest: 10_000 }],
+    ['INSERT t MANY,(f());', /cannot be split/, { longest: 10_000 }],
     ...[
-      ',(NOW())',
+      ',(f())',
       ',(LAST_INSERT_ID())',
       ',((SELECT 1))',
-      ',(@a := 1)',
+      ',(@@identity)',
       ',',
       ' ON DUPLICATE KEY UPDATE a = LAST_INSERT_ID(a)',
     ].map((rest) => [`INSERT t MANY${rest};`, /computes its values/, { isRequested: true }] as const),
@@ -134,6 +154,18 @@ test('a large row gets a transaction of its own, and the session stays in a tran
       [begin, 'INSERT', commit, 'INSERT', commit, 'INSERT', 'COMMIT'],
     );
   }
+});
+
+test('no COMMIT comes between a savepoint and its last use', async () => {
+  const { sent } =
+    await imported(`${DUMP}BEGIN; SAVEPOINT a; INSERT t FEW; RELEASE SAVEPOINT a; INSERT t MANY;
+    SAVEPOINT a; INSERT t FEW; SAVEPOINT b; INSERT t FEW; RELEASE SAVEPOINT b; INSERT t MANY; ROLLBACK TO \`A\`;
+    INSERT t FEW; COMMIT;${END}`);
+  const keywords = sent.flatMap((sql) => /^(COMMIT|SAVEPOINT|RELEASE|ROLLBACK)/.exec(sql)?.[0] ?? []);
+  assert.match(
+    keywords.join(' '),
+    /^SAVEPOINT RELEASE( COMMIT){9,} SAVEPOINT SAVEPOINT RELEASE ROLLBACK( COMMIT){2,}$/,
+  );
 });
 
 test('an INSERT above max_allowed_packet is split within its transaction, and each part has its clause', async () => {

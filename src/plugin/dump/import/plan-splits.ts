@@ -3,17 +3,22 @@
  * decision needs the whole transaction, because its last statement may be a ROLLBACK.
  */
 
+import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { type Statement, tableOf } from '../parse/classify-statements.ts';
+import { headOf } from '../parse/insert-rows.ts';
+import { IDENTIFIER, pattern } from '../parse/search-outside-quotes.ts';
 import type { ImportMessages } from './collect-messages.ts';
 import {
   decideSplit,
   overLimit,
   overPacket,
+  partSize,
   type SizeLimits,
   type TransactionFacts,
 } from './decide-split.ts';
 import { LIMIT_ADVICE, PACKET_ADVICE } from './error-advice.ts';
-import type { TableLayout } from './estimate-log-size.ts';
+import { roughSize, type TableLayout } from './estimate-log-size.ts';
+import { HiddenRollbacks } from './find-hidden-rollbacks.ts';
 import { type InsertMeasure, measureInsert } from './measure-insert.ts';
 import type { ServerTables } from './read-server-tables.ts';
 import { DELETE_ALL, TableContents, type TableState } from './track-table-contents.ts';
@@ -28,19 +33,27 @@ export interface PlannedSplit {
   readonly layouts: Map<string, TableLayout>;
   /** The text after the rows of each INSERT that may be read in parts, keyed by its statement number. */
   readonly tails: Map<number, string>;
+  /**
+   * Maps the statement number of a SAVEPOINT to that of its last use. A COMMIT between the two would delete
+   * the savepoint.
+   */
+  readonly savepointSpans: Map<number, number>;
 }
 
 export interface PlanningServer extends SizeLimits {
   readonly autocommit?: boolean;
   /** The tables that have triggers, each as `database.name`. */
   readonly tablesWithTriggers?: readonly string[];
+  /** The name and the body of each stored procedure. */
+  readonly procedures?: readonly (readonly string[])[];
 }
 
 interface Transaction extends TransactionFacts {
   readonly line: number;
   readonly split: PlannedSplit;
-  /** The low estimate at the first savepoint. No ROLLBACK TO can undo that much. */
-  lowAtSavepoint?: number;
+  /** The statement number of each savepoint, and the low estimate at that point, keyed by its name. */
+  readonly savepoints: Map<string, { readonly number: number; readonly low: number }>;
+  /** True if it has an INSERT that must be split to fit into max_allowed_packet. */
   hasLongInsert?: boolean;
   /** True if a statement may have ended the transaction unseen. */
   mayHaveEnded?: boolean;
@@ -48,6 +61,7 @@ interface Transaction extends TransactionFacts {
 
 /** The bytes that the protocol adds to a statement, which count towards max_allowed_packet. */
 const PACKET_OVERHEAD = 4;
+const LAST_NAME = pattern`(${IDENTIFIER})[\s;]*$`;
 
 export class SplitPlanner {
   /** The transactions to split, in the dump's order. */
@@ -58,6 +72,7 @@ export class SplitPlanner {
   readonly #isRequested: boolean;
   readonly #tables: TableContents;
   readonly #boundaries: TransactionBoundaries;
+  readonly #rollbacks: HiddenRollbacks;
   #open: Transaction | undefined;
   /** The INSERT that is being read, summed over the parts that have been read so far. */
   #insert = { textBytes: 0, isDivisible: true };
@@ -70,17 +85,19 @@ export class SplitPlanner {
     this.#isRequested = isRequested;
     this.#tables = new TableContents(tables, server.tablesWithTriggers ?? []);
     this.#boundaries = new TransactionBoundaries(server.autocommit ?? true);
+    this.#rollbacks = new HiddenRollbacks(server.procedures ?? []);
   }
 
   /** Follows a statement, in the form in which the import will send it. */
   async see(statement: Statement): Promise<void> {
-    const { kind, sql, part, line } = statement;
+    const { kind, sql, part } = statement;
     const table = kind === 'rows' ? await this.#tables.stateOf(statement) : undefined;
+    if (table && this.#needsNoPlan(statement, table)) return;
     const measure = table && measureInsert(sql, table.layout);
     this.#checkLength(statement, measure);
     if (table && measure) this.#addRows(statement, table, measure);
     if (!measure || sql.with(measure.tail).is(/;/)) await this.#addOther(statement);
-    if (!this.#boundaries.isCertain) this.#apply('unknown', line);
+    if (!this.#boundaries.isCertain) this.#apply('unknown', statement);
     if (!this.#boundaries.commit && (!part || part === 'last')) this.#close();
   }
 
@@ -94,6 +111,16 @@ export class SplitPlanner {
     else this.#close();
   }
 
+  /** True for a dump's INSERT that commits itself and clearly fits, as nearly all of mysqldump's do. */
+  #needsNoPlan({ sql, part, isInDump }: Statement, { layout }: TableState): boolean {
+    if (!isInDump || part || this.#boundaries.commit || this.#isTooLong(sql.text.length)) return false;
+    return (
+      sql.text.length <= partSize(this.#server).textBytes &&
+      roughSize(sql, layout) <= this.#server.transactionLimitBytes / 2 &&
+      headOf(sql) !== undefined
+    );
+  }
+
   #current(line: number): Transaction {
     this.#open ??= {
       line,
@@ -101,8 +128,16 @@ export class SplitPlanner {
       high: 0,
       textBytes: 0,
       exceedsPacket: false,
-      isInDump: true,
-      split: { first: 0, last: 0, commit: this.#boundaries.commit, layouts: new Map(), tails: new Map() },
+      isInDump: false,
+      savepoints: new Map(),
+      split: {
+        first: 0,
+        last: 0,
+        commit: this.#boundaries.commit,
+        layouts: new Map(),
+        tails: new Map(),
+        savepointSpans: new Map(),
+      },
     };
     return this.#open;
   }
@@ -135,16 +170,20 @@ export class SplitPlanner {
     // Copy the tail, because a slice would keep the whole statement in memory.
     if (isLong) open.split.tails.set(number, structuredClone(measure.tail));
     open.textBytes += sql.text.length;
-    open.isInDump &&= isInDump;
+    open.isInDump ||= isInDump;
     open.hasLongInsert ||= measure.isDivisible && isLong;
     if (!measure.isDivisible) open.doesMore ??= `line ${line} computes its values`;
+    if (measure.readsClock) open.doesMore ??= `line ${line} uses the current time`;
     if (table.isTemporary) return;
     if (table.contents !== 'imported') open.touchesData ??= `${name} holds other rows`;
     if (table.hasTriggers) open.touchesData ??= `${name} has a trigger`;
     open.high += measure.high;
-    if (this.#fitsWhenSplit(measure, line)) open.low += measure.low;
+    // Rows that the table may have already count as nothing, because the server may skip them all.
+    const low = measure.maySkipRows && table.contents !== 'imported' ? 0 : measure.low;
+    if (this.#fitsWhenSplit({ ...measure, low }, line)) open.low += low;
   }
 
+  /** Reports an obstacle and returns false if no split can make the INSERT fit. */
   #fitsWhenSplit({ largestRowBytes, isDivisible, low }: InsertMeasure, line: number): boolean {
     const { transactionLimitBytes: limit, compressesLog } = this.#server;
     if (largestRowBytes > limit)
@@ -161,16 +200,22 @@ export class SplitPlanner {
   async #addOther(statement: Statement): Promise<void> {
     const effect = this.#boundaries.see(statement);
     if (statement.sql.is(DELETE_ALL)) await this.#addDeletion(statement);
-    else this.#apply(effect, statement.line);
+    else this.#apply(effect, statement);
+    this.#rollbacks.see(statement);
     await this.#tables.see(statement, !this.#boundaries.commit);
-    if (effect === 'unknown') this.#tables.forget();
+    if (effect !== 'unknown') return;
+    this.#tables.forget();
+    const open = this.#current(statement.line);
+    if (statement.sql.is(/^\s*XA\b/i)) open.mustStayWhole ??= 'it is an XA transaction';
+    else if (open.textBytes && this.#rollbacks.isIn(statement))
+      open.mustStayWhole ??= `line ${statement.line} may roll it back`;
   }
 
   /** Measures the DELETE with which some tools empty a table before they fill it. */
   async #addDeletion(statement: Statement): Promise<void> {
     const { contents, layout } = await this.#tables.stateOf(statement);
     if (contents === 'imported') return;
-    this.#apply('work', statement.line);
+    this.#apply('work', statement);
     const { transactionLimitBytes: limit, compressesLog } = this.#server;
     if (contents !== 'original' || limit === Infinity || compressesLog) return;
     const bytes = await this.#serverTables.deletionBytes(statement, layout, limit);
@@ -187,7 +232,8 @@ export class SplitPlanner {
     open.high += 2 * bytes;
   }
 
-  #apply(effect: Effect, line: number): void {
+  #apply(effect: Effect, statement: Statement): void {
+    const { line } = statement;
     if (effect === 'none') return;
     const open = this.#current(line);
     switch (effect) {
@@ -195,14 +241,12 @@ export class SplitPlanner {
         open.doesMore ??= `line ${line} does more than insert rows`;
         break;
       case 'savepoint':
-        open.mustStayWhole ??= `line ${line} has a savepoint`;
-        open.lowAtSavepoint ??= open.low;
-        break;
+      case 'release':
       case 'partial rollback':
-        open.low = open.lowAtSavepoint ?? 0;
+        this.#followSavepoint(effect, statement, open);
         break;
       case 'unknown':
-        open.mustStayWhole ??= `line ${line} may commit or roll back`;
+        open.doesMore ??= `line ${line} does more than insert rows`;
         open.mayHaveEnded = true;
         // Count anew after a possible commit, unless that commit would already be too large.
         if (open.low <= this.#server.transactionLimitBytes) open.low = 0;
@@ -216,6 +260,20 @@ export class SplitPlanner {
       case 'commit':
         this.#close();
     }
+  }
+
+  #followSavepoint(effect: Effect, { sql, line, number }: Statement, open: Transaction): void {
+    const name = unquoted(sql.match(LAST_NAME)[1] ?? '').toLowerCase();
+    open.doesMore ??= `line ${line} has a savepoint`;
+    if (effect === 'savepoint') {
+      open.savepoints.set(name, { number, low: open.low });
+      return;
+    }
+    const saved = open.savepoints.get(name);
+    if (effect === 'partial rollback') open.low = saved?.low ?? 0;
+    if (saved && open.low - saved.low <= this.#server.transactionLimitBytes)
+      open.split.savepointSpans.set(saved.number, number);
+    else open.mustStayWhole ??= `a COMMIT would delete the savepoint that line ${line} uses`;
   }
 
   #close(): void {

@@ -27,9 +27,9 @@ export const serverTables = (rows: (query: string) => Promise<string[][]>): Serv
   },
 
   async deletionBytes(name, { columns, perRow }, limit) {
-    const sizes = columns.map(({ name: column, storage, base }) => {
+    const sizes = columns.map(({ sqlName, storage, base }) => {
       const share = { fixed: 0, unknown: 0, encoded: 0.25, bytes: 1, text: 1, 'recoded text': 1 }[storage];
-      return `IFNULL(${base.low} + ${share} * LENGTH(${quoteName(column)}), 0)`;
+      return `IFNULL(${base.low} + ${share} * LENGTH(${sqlName}), 0)`;
     });
     const row = `${perRow.low} + IF(@@binlog_row_image = 'FULL', ${sizes.join(' + ') || 0}, 0)`;
     // Read ten times as many rows in each round, so that a huge table is never read to its end.

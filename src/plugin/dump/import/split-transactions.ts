@@ -6,7 +6,13 @@ import type { MaskedSql } from '../parse/search-outside-quotes.ts';
 import { errorAtLine } from '../parse/split-statements.ts';
 import type { ImportMessages } from './collect-messages.ts';
 import { partSize, type SizeLimits } from './decide-split.ts';
-import { rowEstimator, statementSize, type TableLayout, UNKNOWN_LAYOUT } from './estimate-log-size.ts';
+import {
+  roughSize,
+  rowEstimator,
+  statementSize,
+  type TableLayout,
+  UNKNOWN_LAYOUT,
+} from './estimate-log-size.ts';
 import { measureInsert } from './measure-insert.ts';
 import type { PlannedSplit } from './plan-splits.ts';
 
@@ -27,6 +33,8 @@ export class TransactionSplitter {
   #index = 0;
   /** The share of a part that has been sent since the last commit. */
   #filled = 0;
+  /** The number of the last statement that uses a savepoint which has been set. */
+  #savepointUsedAt = 0;
 
   constructor(plan: readonly PlannedSplit[], limits: SizeLimits, messages: ImportMessages) {
     this.#plan = plan;
@@ -38,17 +46,28 @@ export class TransactionSplitter {
   /** Yields the statements to send for `statement`, which has been rewritten already. */
   *split(statement: Statement): Generator<string> {
     const { kind, sql, number, part, line } = statement;
-    const planned = kind === 'rows' ? this.#plannedFor(number) : undefined;
+    const planned = this.#plannedFor(number);
+    yield* this.#beforeSavepoint(statement);
     if (part && !planned) throw errorAtLine(line, 'the file has changed since it was checked');
-    if (!planned) return yield sql.text;
+    if (!planned || kind !== 'rows') return yield sql.text;
     const layout = planned.layouts.get(tableOf(statement)) ?? UNKNOWN_LAYOUT;
-    const measure = measureInsert(sql, layout);
-    const share = this.#shareOf(measure?.high ?? 0, sql.text.length);
+    const rough = this.#shareOf(roughSize(sql, layout), sql.text.length);
+    const measure = part || rough > 1 ? measureInsert(sql, layout) : undefined;
+    const share = measure ? this.#shareOf(measure.high, sql.text.length) : rough;
     const hasSeveralRows = measure && measure.longestPartBytes < sql.text.length;
     if (measure && (part || (hasSeveralRows && share > 1)))
       return yield* this.#splitInsert(statement, planned, layout, planned.tails.get(number) ?? measure.tail);
-    yield* this.#makeRoom(share, planned, line);
+    yield* this.#makeRoom(share, planned, statement);
     yield sql.text;
+  }
+
+  /** Commits before a savepoint that is used later, because no COMMIT can be added until then. */
+  *#beforeSavepoint(statement: Statement): Generator<string> {
+    const planned = this.#plan[this.#index];
+    const usedAt = planned?.savepointSpans.get(statement.number);
+    if (!planned || !usedAt) return;
+    yield* this.#makeRoom(1, planned, statement);
+    this.#savepointUsedAt = Math.max(this.#savepointUsedAt, usedAt);
   }
 
   #plannedFor(number: number): PlannedSplit | undefined {
@@ -65,8 +84,8 @@ export class TransactionSplitter {
   }
 
   /** Commits if the next statement, which fills `share` of a part, does not fit into the current one. */
-  *#makeRoom(share: number, { commit }: PlannedSplit, line: number): Generator<string> {
-    if (commit && this.#filled > 0 && this.#filled + share > 1) {
+  *#makeRoom(share: number, { commit }: PlannedSplit, { line, number }: Statement): Generator<string> {
+    if (commit && number > this.#savepointUsedAt && this.#filled > 0 && this.#filled + share > 1) {
       this.#messages.add('added a COMMIT to keep the transaction small', line);
       this.#filled = 0;
       yield commit;
@@ -75,17 +94,18 @@ export class TransactionSplitter {
   }
 
   *#splitInsert(
-    { sql, part, line }: Statement,
+    statement: Statement,
     planned: PlannedSplit,
     layout: TableLayout,
     tail: string,
   ): Generator<string> {
+    const { sql, part, line } = statement;
     if (!part || part === 'first') {
       this.#messages.add('split a long INSERT to keep its transactions small', line);
       yield KEEP_ID.before;
     }
     for (const batch of this.#batches(sql, layout)) {
-      yield* this.#makeRoom(1, planned, line);
+      yield* this.#makeRoom(1, planned, statement);
       yield batch + tail;
       yield KEEP_ID.afterPart;
     }

@@ -12,14 +12,23 @@ import { programKind } from './rewrite-routine-types-and-engines.ts';
  * What a statement does to the current transaction. `work` reads or writes in it. `unknown` may do anything,
  * as CALL can.
  */
-export type Effect = 'none' | 'work' | 'commit' | 'rollback' | 'savepoint' | 'partial rollback' | 'unknown';
+export type Effect =
+  | 'none'
+  | 'work'
+  | 'commit'
+  | 'rollback'
+  | 'savepoint'
+  | 'release'
+  | 'partial rollback'
+  | 'unknown';
 
 const BEGIN = pattern`^\s*(?:BEGIN|START TRANSACTION|XA (?:START|BEGIN)|(?:COMMIT|ROLLBACK)(?: WORK)? AND CHAIN)\b`;
 /** The first match wins. */
 const EFFECTS: readonly (readonly [Effect, RegExp])[] = [
   ['partial rollback', pattern`^\s*ROLLBACK(?: WORK)? TO\b`],
   ['rollback', pattern`^\s*(?:XA )?ROLLBACK\b`],
-  ['savepoint', pattern`^\s*(?:RELEASE )?SAVEPOINT\b`],
+  ['savepoint', pattern`^\s*SAVEPOINT\b`],
+  ['release', pattern`^\s*RELEASE SAVEPOINT\b`],
   ['none', pattern`^\s*(?:$|(?:USE|SHOW|(?:DROP |DEALLOCATE )?PREPARE)\b)`],
   ['work', pattern`^\s*(?:UPDATE|DELETE|SELECT|WITH|DO|LOAD (?:DATA|XML)|(?:CREATE|DROP) TEMPORARY)\b`],
   [

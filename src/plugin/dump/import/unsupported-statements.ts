@@ -6,8 +6,7 @@
 
 import { unquoted } from '../../../mysql/sql/lexer.ts';
 import type { Statement } from '../parse/classify-statements.ts';
-import { type MaskedSql, NAME, pattern } from '../parse/search-outside-quotes.ts';
-import { programKind } from './rewrite-routine-types-and-engines.ts';
+import { NAME, pattern } from '../parse/search-outside-quotes.ts';
 
 interface Refusal {
   readonly kind: Statement['kind'];
@@ -66,21 +65,6 @@ const ENCRYPTED = pattern`(${NAME})\s*=\s*('_*'|\w+)(?=[^()]*(?:$|\bPARTITION\b)
  */
 const CHANGING_MODE = /\b(SIMULTANEOUS_ASSIGNMENT|EMPTY_STRING_IS_NULL)\b/i;
 
-const PREVIOUS_COUNT = pattern`^[^;]*?[=,(+*<>\s-](ROW_COUNT|FOUND_ROWS)\s*\(\s*\)`;
-
-/**
- * Refuses a statement that uses the row count of the one before it. The import sends a query of its own after
- * each statement, so the count would be wrong. A SELECT that only prints it does no harm.
- */
-function countRefusals(sql: MaskedSql): readonly string[] {
-  if (!/ROW_COUNT\s*\(|FOUND_ROWS\s*\(/i.test(sql.text) || programKind(sql)) return [];
-  const [, name] = sql.match(PREVIOUS_COUNT);
-  if (!name || (sql.is(/^\s*SELECT\b/i) && !sql.is(/\bINTO\b|:=/i))) return [];
-  return [
-    `${name}() would be wrong, because import runs its own statements in between: move both statements into a procedure, or run the script with kubectl mysql connect`,
-  ];
-}
-
 /** Returns the reasons why the import refuses the statement, each with a remedy. */
 export function refusalsOf({ kind, sql }: Statement): readonly string[] {
   const found = REFUSALS.filter((refusal) => refusal.kind === kind).flatMap(({ what, why }) => {
@@ -101,5 +85,5 @@ export function refusalsOf({ kind, sql }: Statement): readonly string[] {
     found.push(
       'this table is encrypted by MariaDB, and would not be here: use an encrypted volume, and remove ENCRYPTED from the dump',
     );
-  return [...found, ...countRefusals(sql)];
+  return found;
 }

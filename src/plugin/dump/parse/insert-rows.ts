@@ -20,11 +20,13 @@ export interface Row {
   readonly end: number;
   /** The SQL text of each value. */
   readonly values: readonly string[];
-  /** True if the values are the same in whichever statement the row is sent. */
+  /** True if the values are the same in whichever statement the row is sent, apart from the current time. */
   readonly isConstant: boolean;
+  /** True if a value uses the current time, which is the time at which its statement began. */
+  readonly readsClock: boolean;
 }
 
-const HEAD = pattern`^\s*(?:INSERT|REPLACE)(?: (?:LOW_PRIORITY|HIGH_PRIORITY|DELAYED|IGNORE|INTO)\b)*\s*(?:${IDENTIFIER}\s*\.\s*)?${IDENTIFIER}\s*(?:PARTITION\s*\([^)]*\)\s*)?(?:\(([^)]*)\)\s*)?\bVALUES?\s*(?=\()`;
+const HEAD = pattern`^\s*(?:INSERT|REPLACE)(?: (?:LOW_PRIORITY|HIGH_PRIORITY|DELAYED|IGNORE|INTO)\b)*\s*(?!INTO\b)(?:${IDENTIFIER}\s*\.\s*)?${IDENTIFIER}\s*(?:PARTITION\s*\([^)]*\)\s*)?(?:\(([^)]*)\)\s*)?\bVALUES?\s*(?=\()`;
 const COLUMN = pattern`${IDENTIFIER}(?=\s*(?:,|$))`;
 const MAX_HEAD_BYTES = 100_000;
 
@@ -44,8 +46,9 @@ export function headOf(sql: MaskedSql): InsertHead | undefined {
 const COMMENT = String.raw`${LINE_COMMENT}[^\n]*(?:\n|$)|${PLAIN_COMMENT}(?:[^*]|\*(?!/))*(?:\*/|$)`;
 const SEPARATOR = new RegExp(String.raw`(?:\s|${COMMENT})*,(?:\s|${COMMENT})*(?=\()`, 'y');
 /** A pattern for the expressions without parentheses whose value depends on their statement. */
-const VARYING = String.raw`@@|:=|\b(?:SELECT\b|TABLE\b|CURRENT_(?:DATE|TIME)|LOCALTIME|UTC_(?:DATE|TIME))`;
-const TOKEN = new RegExp(String.raw`[(),;'"\x60]|${COMMENT}|(/\*|${VARYING})`, 'gi');
+const VARYING = String.raw`@@(?:\w+\.)?(?:last_insert_id|identity)|\b(?:SELECT|TABLE)\b`;
+const CLOCK = String.raw`\b(?:(?:CURRENT_|UTC_|LOCAL)(?:DATE|TIMESTAMP|TIME)(?:\(\d?\))?|NOW\(\d?\))|@@timestamp`;
+const TOKEN = new RegExp(String.raw`[(),;'"\x60]|${COMMENT}|(/\*|${VARYING})|(${CLOCK})`, 'gi');
 /**
  * Matches the text before a parenthesis that only groups, or that calls one of the functions in which export
  * tools wrap a literal.
@@ -67,11 +70,13 @@ function nextToken(sql: MaskedSql, from: number): RegExpExecArray | undefined {
 function rowAt(sql: MaskedSql, from: number): Row | undefined {
   const values: string[] = [];
   let isConstant = true;
+  let readsClock = false;
   let depth = 1;
   let start = from + 1;
   for (let found = nextToken(sql, start); found; found = nextToken(sql, found.index + found[0].length)) {
-    const { 0: token, 1: varying, index } = found;
+    const { 0: token, 1: varying, 2: clock, index } = found;
     isConstant &&= !varying;
+    readsClock ||= clock !== undefined;
     if (token === '(') {
       isConstant &&= CONVERSION.test(sql.text.slice(Math.max(from, index - 64), index));
       depth += 1;
@@ -79,7 +84,7 @@ function rowAt(sql: MaskedSql, from: number): Row | undefined {
       values.push(sql.text.slice(start, index).trim());
       start = index + 1;
     }
-    if (token === ')' && --depth === 0) return { from, end: start, values, isConstant };
+    if (token === ')' && --depth === 0) return { from, end: start, values, isConstant, readsClock };
   }
   return undefined;
 }
@@ -94,7 +99,7 @@ export function* rowsOf(sql: MaskedSql, head: InsertHead): Generator<Row, undefi
 }
 
 const UPSERT = pattern`^\s*(?:AS ${IDENTIFIER}\s*(?:\([^)]*\)\s*)?)?ON DUPLICATE KEY UPDATE\b`;
-const UNREPEATABLE = pattern`;|${VARYING}|(?<!\b(?:VALUES|IF|IFNULL|COALESCE|GREATEST|LEAST)\s*)\(`;
+const UNREPEATABLE = pattern`;|${VARYING}|${CLOCK}|(?<!\b(?:VALUES|IF|IFNULL|COALESCE|GREATEST|LEAST)\s*)\(`;
 
 /**
  * True if `tail`, the text after an INSERT's rows, has the same effect when each part of the rows gets a

@@ -70,6 +70,14 @@ export const unsafe: readonly Guard[] = [
     killers: ['src/plugin/dump/import/plan-splits.test.ts'],
   },
   {
+    name: 'import-hidden-rollback',
+    against: 'an import commits rows that a procedure would have rolled back',
+    file: 'src/plugin/dump/import/plan-splits.ts',
+    find: 'this.#rollbacks.isIn(statement)',
+    replace: 'false',
+    killers: ['src/plugin/dump/import/plan-splits.test.ts'],
+  },
+  {
     name: 'import-check-harmless',
     against: 'the check of a dump calls a stored function that writes',
     file: 'src/plugin/dump/import/validate-on-server.ts',
