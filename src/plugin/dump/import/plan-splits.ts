@@ -105,7 +105,7 @@ export class SplitPlanner {
   end(): void {
     if (this.#open?.textBytes && !this.#open.mayHaveEnded)
       this.#obstacles.add(
-        'the file ends inside a transaction that writes from here on: it is truncated, or COMMIT is missing',
+        'this statement is never committed, because the file ends inside a transaction: it is truncated, or COMMIT is missing',
         this.#open.line,
       );
     else this.#close();

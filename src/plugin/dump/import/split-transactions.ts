@@ -101,7 +101,7 @@ export class TransactionSplitter {
   ): Generator<string> {
     const { sql, part, line } = statement;
     if (!part || part === 'first') {
-      this.#messages.add('split a long INSERT to keep its transactions small', line);
+      this.#messages.add('split a long INSERT between its rows', line);
       yield KEEP_ID.before;
     }
     for (const batch of this.#batches(sql, layout)) {
