@@ -121,7 +121,8 @@ function effectiveValue(key: string, value: unknown): string {
 /** Returns the groups of keys in spec.config that are spellings of one variable but have different values. */
 export const contradictions = (config: Config): readonly (readonly string[])[] =>
   [...Map.groupBy(Object.keys(config ?? {}), withoutLoosePrefix).values()].filter(
-    (names) => new Set(names.map((name) => asSwitch(config?.[name]) ?? String(config?.[name]))).size > 1,
+    (names: string[]) =>
+      new Set(names.map((name) => asSwitch(config?.[name]) ?? String(config?.[name]))).size > 1,
   );
 
 /**
