@@ -1,6 +1,7 @@
 /** Refuses a list of components that would harm the members, and an upgrade that would lose tables. */
 import type { MysqlSpec } from '../../../api/mysql.ts';
 import { HASHING_REMEDY, hasBuiltInMd5 } from '../../../mysql/components/classic-hashing.ts';
+import { optionLines } from '../../../mysql/config/validate-and-render-options.ts';
 import { versionsIn } from '../../../mysql/upgrade-paths.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { passwordPolicyErrors } from './decide-password-policy.ts';
@@ -16,6 +17,7 @@ const REFUSED: readonly (readonly [RegExp, string])[] = [
 export const componentSpecErrors = (facts: Facts): readonly string[] => [
   ...refusedNames(facts.spec),
   ...variablesWithoutLoose(facts.spec),
+  ...disabledPreparedStatements(facts.spec),
   ...passwordPolicyErrors(facts.spec),
   ...refusedUpgrade(facts),
 ];
@@ -32,6 +34,12 @@ const variablesWithoutLoose = ({ components, config = {} }: MysqlSpec): readonly
     .map(
       (key) => `spec.config.${key} would stop a member that starts without its component: write loose-${key}`,
     );
+
+/** With spec.components, a member prepares a statement at its start (`set_policy` in accounts.sh). */
+const disabledPreparedStatements = ({ components, config }: MysqlSpec): readonly string[] =>
+  components && / = 0+$/.test(optionLines(config, ['max_prepared_stmt_count']).at(-1) ?? '')
+    ? ['spec.config.max_prepared_stmt_count would stop a member with spec.components: set it to 1 or more']
+    : [];
 
 /** Refuses a new image unless its tag shows that it can open the tables, because an upgrade is final. */
 function refusedUpgrade(facts: Facts): readonly string[] {

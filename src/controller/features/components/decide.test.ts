@@ -37,6 +37,9 @@ test('names and variables that would harm a member are refused', () => {
   const config = { 'dragnet.log_error_filter_rules': '' };
   assert.match(errorsOf({ components: [], config }), /write loose-dragnet\./);
   assert.equal(errorsOf({ config }), '');
+  const unprepared = { config: { 'max-prepared-stmt-count': 0 } };
+  assert.match(errorsOf({ components: [], ...unprepared }), /set it to 1 or more/);
+  assert.equal(errorsOf(unprepared), '');
 });
 
 test('validate_password is refused if it would reject generated passwords', () => {
