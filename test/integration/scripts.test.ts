@@ -298,7 +298,7 @@ describe('memory.sh', () => {
     assert.deepEqual(pools, [
       '64M in 1',
       '64M in 1',
-      '256M in 1',
+      '96M in 1',
       '576M in 1',
       '800M in 1',
       '2024M in 8',
@@ -321,7 +321,7 @@ describe('memory.sh', () => {
       'connection_memory_limit',
     ])
       assert.equal(await standalonePool(1_024, { [name]: 300 }), undefined, name);
-    assert.equal(await standalonePool(1_024, { wait_timeout: 60 }), '256M in 1');
+    assert.equal(await standalonePool(1_024, { wait_timeout: 60 }), '96M in 1');
   });
 
   test('limits a transaction to 1/64 of the memory, and to the default of MySQL', async () => {

@@ -69,7 +69,7 @@ describe('a Mysql that is created with one member', { skip: noMysqld || without(
   });
 
   test('shrinks its buffer pool for the group, and keeps serving until that has finished', async () => {
-    assert.equal(await poolMib(), 256);
+    assert.equal(await poolMib(), 96);
     await first.sql(
       'CREATE TABLE app.pages (id SERIAL PRIMARY KEY, v VARBINARY(7000))',
       "INSERT INTO app.pages (v) VALUES (REPEAT('x', 7000))",
@@ -101,7 +101,7 @@ describe('a Mysql that is created with one member', { skip: noMysqld || without(
     await first.sql('RESTART');
     await eventually('it restarts', 60, async () => (await first.mysqldPid()) !== pid);
     await answers(first);
-    assert.equal(await poolMib(), 256);
+    assert.equal(await poolMib(), 96);
     await operator.until('Healthy');
     assert.equal(await poolMib(), 64);
   });

@@ -69,9 +69,9 @@ memory_options() {
   # InnoDB would round the pool up by as much as 1 GiB.
   chunk=$((pool / 64))
   printf 'innodb_buffer_pool_%s = %sM\n' chunk_size "$chunk" size $((chunk * 64))
-  # A standalone member adds the message cache's budget to its buffer pool, but leaves room for an INSERT of
-  # max_allowed_packet, which takes seven times its size. Limits up to 832 MiB have nothing to add.
-  pool=$(between 64 $((mib * 2 / 3)) $((chunk * 64 + $(between 0 $((cache * 3 - 192)) $((mib - 832))))))
+  # A standalone member adds the message cache's budget to its buffer pool. It leaves 928 MiB for the server
+  # and an UPDATE of a value near max_allowed_packet, which takes ten times its size.
+  pool=$(between 64 $((mib * 2 / 3)) $((chunk * 64 + $(between 0 $((cache * 3 - 192)) $((mib - 928 - chunk * 64))))))
   # InnoDB rounds the size up to a whole number of chunks in each instance, and does not shrink a pool of
   # several instances below 1 GiB.
   larger_pool=(--innodb-buffer-pool-{size=$((pool - pool % (chunk * 8)))M,instances=$((chunk < 16 ? 1 : 8))})
