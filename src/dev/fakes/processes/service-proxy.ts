@@ -1,6 +1,6 @@
 /**
  * Forwards a local port to the pods behind a Service. As with kube-proxy, each new connection goes to a pod
- * that is ready at that moment.
+ * that is ready at that moment, and a side that closes its half of a connection can still read.
  */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
@@ -21,11 +21,11 @@ export async function forward(
   port: number,
 ): Promise<ServicePort> {
   const open = new Set<Socket>();
-  const server = createServer({ noDelay: true }, (near) => {
+  const server = createServer({ allowHalfOpen: true, noDelay: true }, (near) => {
     const ports = portsOf(api, book, namespace, service);
     const port = ports[service.endsWith('-read') ? Math.floor(Math.random() * ports.length) : 0];
     if (!port) return void near.destroy();
-    const far = connect({ port, host: LOOPBACK_HOST, noDelay: true });
+    const far = connect({ port, host: LOOPBACK_HOST, allowHalfOpen: true, noDelay: true });
     for (const socket of [near, far]) {
       open.add(socket);
       socket.once('close', () => open.delete(socket));
