@@ -19,7 +19,7 @@ function granted(queue: Queue<Waiter>, now: number) {
 test('no history gives out more slots than the pool or an account has, and every waiter is served in the end', () => {
   const step = fc.tuple(
     fc.constantFrom('a', 'b', 'limited'),
-    fc.constantFrom<ConnectionPurpose>('login', 'control', 'any'),
+    fc.constantFrom<ConnectionPurpose>('kill', 'login', 'control', 'any'),
     fc.option(fc.nat(), { freq: 2 }),
   );
   fc.assert(
@@ -56,6 +56,38 @@ test('the account that holds fewest goes first, and within it the earliest clien
     granted(queue, 9).map(([{ since }]) => since),
     [0, 4, 1, 5],
   );
+});
+
+/** Returns who is served on the one free slot, every 100 ms, while the account `holding` keeps three. */
+function turnsBesideHeldSlots(count: number): string[] {
+  const queue = new Queue<Waiter>(4);
+  for (const _ of [1, 2, 3]) queue.add(waiter('holding', 0));
+  granted(queue, 0);
+  for (let index = 0; index < count; index += 1)
+    for (const account of ['holding', 'busy']) queue.add(waiter(account, 1));
+  return Array.from({ length: count }, (_, index) => {
+    const [, slot] = queue.next(100 * (index + 1)) ?? assert.fail();
+    queue.release(slot);
+    return slot.account;
+  });
+}
+
+test('an account that holds more slots defers to others for two seconds, and then takes turns with them', () =>
+  assert.deepEqual(turnsBesideHeldSlots(23), [
+    ...Array(19).fill('busy'),
+    'holding',
+    'busy',
+    'holding',
+    'busy',
+  ]));
+
+test('a KILL goes before all other waiters, and takes the reserved slot at once', () => {
+  const queue = new Queue<Waiter>(5);
+  for (const since of [0, 1, 2, 3]) queue.add(waiter('b', since, 'login'));
+  queue.add(waiter('a', 4, 'kill'));
+  assert.equal(granted(queue, 5)[0]?.[0].since, 4);
+  queue.add(waiter('a', 6, 'kill'));
+  assert.equal(queue.next(6)?.[0].since, 6);
 });
 
 test('a login passes the statements of the last ten seconds', () => {

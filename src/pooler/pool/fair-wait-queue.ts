@@ -1,14 +1,14 @@
 /**
- * Decides which waiting client gets a server connection next. A slot is the right to use one connection. The
- * account that holds the fewest slots goes first, and within an account the client that came first.
+ * Decides which waiting client gets a server connection next. A slot is the right to use one connection. A
+ * KILL goes first. Otherwise the accounts take turns, and within an account the client that came first.
  */
 import type { WaitCause } from '../../api/pooler-report.ts';
 
 /**
  * What a client needs a server connection for. `control` is a short statement with which a driver sets up its
- * session or cancels a query.
+ * session.
  */
-export type ConnectionPurpose = 'login' | 'control' | 'any';
+export type ConnectionPurpose = 'kill' | 'login' | 'control' | 'any';
 
 export interface Waiter {
   readonly account: string;
@@ -29,6 +29,10 @@ interface Account<W> {
   readonly waiting: Set<W>;
   readonly logins: Set<W>;
   held: number;
+  /** When the account last got a slot, or when it began to wait if it has had none. */
+  servedAt: number;
+  /** The slot that the account got last, until it is released. */
+  latest: Slot | undefined;
 }
 
 interface Limit {
@@ -60,10 +64,16 @@ const RESERVE_AFTER_MS = 100;
  * a login after a few seconds, but rarely a statement.
  */
 const LOGIN_LEAD_MS = 10_000;
+/**
+ * How long an account that still uses its latest slot must let accounts with fewer slots go first. That keeps
+ * slow statements from taking the whole pool. The time is limited, because the slot may never be released.
+ */
+const MAX_DEFERRAL_MS = 2_000;
 
 export class Queue<W extends Waiter> {
   readonly #accounts = new Map<string, Account<W>>();
   readonly #limits = new Map<string, Limit>();
+  readonly #kills = new Set<W>();
   readonly #reserveEligible = new Set<W>();
   /**
    * How many more clients can be given a server connection, not counting the one reserved for logins and
@@ -109,11 +119,18 @@ export class Queue<W extends Waiter> {
   }
 
   add(waiter: W): void {
-    const account = this.#accounts.get(waiter.account) ?? { waiting: new Set(), logins: new Set(), held: 0 };
+    const account = this.#accounts.get(waiter.account) ?? {
+      waiting: new Set(),
+      logins: new Set(),
+      held: 0,
+      servedAt: waiter.since,
+      latest: undefined,
+    };
     this.#accounts.set(waiter.account, account);
     account.waiting.add(waiter);
     this.#waiting += 1;
     if (waiter.work !== 'any') this.#reserveEligible.add(waiter);
+    if (waiter.work === 'kill') this.#kills.add(waiter);
     if (waiter.work === 'login') account.logins.add(waiter);
   }
 
@@ -121,6 +138,7 @@ export class Queue<W extends Waiter> {
     if (this.#accounts.get(waiter.account)?.waiting.delete(waiter)) this.#waiting -= 1;
     this.#accounts.get(waiter.account)?.logins.delete(waiter);
     this.#reserveEligible.delete(waiter);
+    this.#kills.delete(waiter);
     this.#count(waiter.account, 0);
   }
 
@@ -128,16 +146,27 @@ export class Queue<W extends Waiter> {
   next(now: number): [W, Slot] | undefined {
     const isReserved = this.#ordinary === 0;
     if (isReserved && this.#reserved === 0) return undefined;
-    const waiter = isReserved ? this.#firstForReserve(now) : this.#fairest();
-    if (!waiter) return undefined;
+    const kill = this.#kills.values().find(({ account }) => this.#hasRoom(account));
+    const waiter = kill ?? (isReserved ? this.#firstForReserve(now) : this.#fairest(now));
+    const account = waiter && this.#accounts.get(waiter.account);
+    if (!account) return undefined;
     if (isReserved) this.#reserved -= 1;
     else this.#ordinary -= 1;
-    this.#count(waiter.account, 1);
+    const slot = { account: waiter.account, isReserved };
+    account.held += 1;
+    // A slot that is granted out of turn does not cost the account its turn.
+    if (!kill && !isReserved) {
+      account.servedAt = now;
+      account.latest = slot;
+    }
     this.remove(waiter);
-    return [waiter, { account: waiter.account, isReserved }];
+    return [waiter, slot];
   }
 
-  release({ account, isReserved }: Slot): void {
+  release(slot: Slot): void {
+    const { account, isReserved } = slot;
+    const holder = this.#accounts.get(account);
+    if (holder?.latest === slot) holder.latest = undefined;
     if (isReserved) this.#reserved += 1;
     else this.#ordinary += 1;
     this.#count(account, -1);
@@ -175,14 +204,15 @@ export class Queue<W extends Waiter> {
     for (const { waiting } of this.#accounts.values()) yield* waiting;
   }
 
-  #fairest(): W | undefined {
-    let best: { readonly first: W; readonly held: number } | undefined;
-    for (const [name, { waiting, logins, held }] of this.#accounts) {
+  #fairest(now: number): W | undefined {
+    let best: { readonly first: W; readonly rank: number; readonly servedAt: number } | undefined;
+    for (const [name, { waiting, logins, held, servedAt, latest }] of this.#accounts) {
       const [earliest] = waiting;
       const [login] = logins;
       if (!earliest || !this.#hasRoom(name)) continue;
       const first = login && login.since - LOGIN_LEAD_MS <= earliest.since ? login : earliest;
-      if (!best || (held - best.held || first.since - best.first.since) < 0) best = { first, held };
+      const rank = latest && now - servedAt < MAX_DEFERRAL_MS ? held : 0;
+      if (!best || (rank - best.rank || servedAt - best.servedAt) < 0) best = { first, rank, servedAt };
     }
     return best?.first;
   }
