@@ -5,7 +5,8 @@ import type { Socket } from 'node:net';
 import { CLIENT_ATTRIBUTE } from '../mysql/pooler/procedure-names.ts';
 import { authMoreDataPacket, type ClientLoginAttempt, Handshake, type LoginOptions } from './client-login.ts';
 import { Lease } from './connection-lease.ts';
-import { badHandshake, ERRNO } from './errors.ts';
+import { badHandshake, interrupted } from './errors.ts';
+import { type AbandonedSessions, DEMAND_POLL_MS } from './kill-abandoned-sessions.ts';
 import { INTERNAL_TIMEOUT_MS } from './open-and-reuse-connections.ts';
 import { PacketSocket } from './packet-socket.ts';
 import type { ConnectionPurpose } from './pool/fair-wait-queue.ts';
@@ -15,12 +16,8 @@ import { int, ProtocolError } from './protocol/bytes.ts';
 import { CLIENT, STATUS } from './protocol/constants.ts';
 import { attribute, parseChangeUser } from './protocol/handshake.ts';
 import { type Ok, okPayload, plainOk, SqlError } from './protocol/ok-error-and-row-packets.ts';
-import {
-  isPrintableAscii,
-  refuseIfTlsRequired,
-  restore,
-  startSessionTracking,
-} from './save-and-restore-session.ts';
+import { readAccountRules } from './read-account-rules.ts';
+import { isPrintableAscii, restore, startSessionTracking } from './save-and-restore-session.ts';
 import type { Credentials, ServerConnection } from './server-connection.ts';
 import type { StatementTexts } from './session/prepared-sql-store.ts';
 import { Session } from './session/session.ts';
@@ -29,6 +26,8 @@ export interface ClientOptions extends LoginOptions {
   readonly pool: Pool;
   readonly texts: StatementTexts;
   readonly loginTimeoutMs: number;
+  readonly halfCloseGraceMs: number;
+  readonly abandonedSessions: AbandonedSessions;
 }
 
 /** How long a closing connection stays open, so that the client can read its last error. */
@@ -56,11 +55,13 @@ export class Client {
   #waiting: AbortController | undefined;
   #logins = 0;
   #hasGreeted = false;
+  #halfCloseTimer: NodeJS.Timeout | undefined;
 
   constructor(id: number, socket: Socket, options: ClientOptions) {
     this.id = id;
     this.#options = options;
     this.wire = new PacketSocket(socket, () => this.close());
+    this.wire.onHalfClose = () => this.close();
     this.#handshake = new Handshake(this.wire, options);
     this.session = new Session(options.texts, false);
   }
@@ -83,6 +84,7 @@ export class Client {
     const greeting = await this.#wait((signal) => this.#options.pool.greeting(signal));
     this.#hasGreeted = true;
     await this.#admit(await this.#withLoginTimeout(this.#handshake.greet(greeting, this.id)));
+    this.wire.onHalfClose = () => this.#closeIfInTheWay(this.#options.halfCloseGraceMs);
   }
 
   async changeUser(payload: Buffer): Promise<void> {
@@ -108,16 +110,16 @@ export class Client {
    * Returns the client's server connection. If the client has none, waits for one and restores the session on
    * it. With `mayYield`, the client may first have to give up its current connection and queue again.
    */
-  async attach({ isControl, mayYield }: { isControl: boolean; mayYield: boolean }): Promise<Lease> {
+  async attach({ purpose, mayYield }: { purpose: ConnectionPurpose; mayYield: boolean }): Promise<Lease> {
     await this.lease?.claim();
-    if (this.lease && mayYield && this.#options.pool.mustYield(this.lease, isControl))
+    if (this.lease && mayYield && this.#options.pool.mustYield(this.lease, purpose !== 'any'))
       await this.lease.release();
     if (this.wire.ended) throw this.wire.ended;
     if (this.lease) return this.lease;
     const { database } = this.session.context;
     const [lease] = await this.#acquire(
       { ...this.credentials, database: isPrintableAscii(database) ? database : '' },
-      isControl ? 'control' : 'any',
+      purpose,
     );
     await lease.server.within(INTERNAL_TIMEOUT_MS, restore(lease.server, this.session));
     return lease;
@@ -146,10 +148,25 @@ export class Client {
   }
 
   close(): void {
+    clearTimeout(this.#halfCloseTimer);
     this.wire.end(LINGER_MS);
     this.#waiting?.abort(this.wire.ended);
     void this.lease?.end();
     this.session.statements.closeAll();
+  }
+
+  /**
+   * Limits the remaining work of a client that has closed its sending side, and so has probably died. After
+   * the delay, it may neither wait for a server connection nor keep one that another client needs.
+   */
+  #closeIfInTheWay(delayMs: number): void {
+    if (this.wire.ended || this.#halfCloseTimer) return;
+    this.#halfCloseTimer = setTimeout(() => {
+      this.#halfCloseTimer = undefined;
+      if (this.#waiting) this.fail(interrupted());
+      else if (this.lease && this.#options.pool.isNeeded(this.lease.slot)) this.close();
+      else this.#closeIfInTheWay(DEMAND_POLL_MS);
+    }, delayMs);
   }
 
   async #admit({ credentials, wasCached }: ClientLoginAttempt): Promise<void> {
@@ -157,8 +174,9 @@ export class Client {
     this.#newSession();
     const [lease, ok] = await this.#acquire(credentials, 'login');
     const { server } = lease;
-    this.#options.passwords.accepted(credentials.user, credentials.password);
-    if (!this.#handshake.hasTls) await server.within(INTERNAL_TIMEOUT_MS, refuseIfTlsRequired(server));
+    const rules = await server.within(INTERNAL_TIMEOUT_MS, readAccountRules(server));
+    this.#options.passwords.setLockable(credentials.user, rules.isLockable);
+    if (!this.#handshake.hasTls && rules.refusalWithoutTls) throw rules.refusalWithoutTls;
     await this.#begin(server);
     if (wasCached) this.wire.send(authMoreDataPacket(int(1, SHA2.IS_CACHED)));
     this.session.announce(ok);
@@ -184,23 +202,24 @@ export class Client {
   }
 
   async #acquire(login: Credentials, work: ConnectionPurpose): Promise<[Lease, Ok]> {
-    const { pool, passwords, notify } = this.#options;
+    const { pool, passwords, notify, abandonedSessions } = this.#options;
     this.#logins += 1;
+    const label = `${this.id}:${this.#logins}`;
     // The pooler's own connection attribute goes first, because the server truncates a long list.
-    const attributes = Buffer.concat([
-      attribute(CLIENT_ATTRIBUTE, `${this.id}:${this.#logins}`),
-      login.attributes,
-    ]);
-    const granted = await this.#wait((signal) => pool.acquire({ ...login, attributes }, work, signal)).catch(
-      (error: unknown) => {
-        if (error instanceof SqlError && error.errno === ERRNO.ACCESS_DENIED)
-          passwords.refused(login.user, login.password);
-        throw error;
-      },
-    );
+    const attributes = Buffer.concat([attribute(CLIENT_ATTRIBUTE, label), login.attributes]);
+    const guard = work === 'login' ? passwords.guardForLogin(login) : passwords.guardForRepeatedLogin(login);
+    const granted = await this.#wait((signal) => pool.acquire({ ...login, attributes }, work, signal, guard));
     const lease = new Lease(pool, granted, this.session, {
       lost: (server) => this.#lost(server),
       lacksProbe: () => notify(`probe for ${login.user}`),
+      abandoned: () =>
+        void abandonedSessions.killWhenNeeded({
+          server: granted.server,
+          credentials: login,
+          guard: passwords.guardForRepeatedLogin(login),
+          label,
+          isNeeded: () => pool.isNeeded(granted.slot),
+        }),
     });
     this.#lease = lease;
     if (this.wire.ended) throw this.wire.ended;

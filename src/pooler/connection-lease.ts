@@ -19,6 +19,8 @@ export interface LeaseEvents {
    */
   lost(server: ServerConnection): void;
   lacksProbe(): void;
+  /** Called when the client has left while the server may still be running its command. */
+  abandoned(): void;
 }
 
 /**
@@ -109,9 +111,11 @@ export class Lease implements Holder {
     server.onClose = undefined;
     if (!wasBusy && !session.lastingPin && (await this.#reset()))
       return this.#pool.takeBack(this, server, false);
-    if (wasBusy) server.wire.end(this.#pool.gate.hasSession ? undefined : ABANDONED_TIMEOUT_MS);
-    else server.quit(INTERNAL_TIMEOUT_MS);
     this.#pool.discard(this, server);
+    if (!wasBusy) return server.quit(INTERNAL_TIMEOUT_MS);
+    server.wire.closeSendingSide();
+    server.wire.discardUntilClosed(this.#pool.gate.hasSession ? undefined : ABANDONED_TIMEOUT_MS);
+    this.#events.abandoned();
   }
 
   async #release(): Promise<void> {

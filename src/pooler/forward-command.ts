@@ -49,7 +49,8 @@ export async function acquireLeaseForCommand(client: Client, traits: Traits | un
   const gone = reads && client.session.diagnostics.lostFor(traits);
   if (gone) throw new Refused(diagnosticsLost(gone));
   try {
-    return await client.attach({ isControl: traits?.isControl ?? false, mayYield: !reads });
+    if (traits?.kill) return await client.attach({ purpose: 'kill', mayYield: false });
+    return await client.attach({ purpose: traits?.isControl ? 'control' : 'any', mayYield: !reads });
   } catch (error) {
     const hasWaited = error instanceof SqlError && WAIT_ERRORS.includes(error.errno) && !client.lease;
     throw hasWaited ? new Refused(error) : error;

@@ -1,13 +1,13 @@
 /**
  * Opens, reuses and closes a pooler pod's connections to the primary. A connection counts against the pod's
- * limit from the connection attempt until the server has closed it.
+ * limit from the connection attempt until the server has closed it. It serves one account for its whole life,
+ * because some session state survives COM_CHANGE_USER.
  */
 import type { Certificates } from './certificates.ts';
 import { ERRNO, isAccountFull, isTransient } from './errors.ts';
 import { Closed } from './packet-socket.ts';
 import type { SwitchoverGate } from './pause-during-switchover.ts';
 import { ProtocolError } from './protocol/bytes.ts';
-import { ON_EVERY_SERVER } from './protocol/constants.ts';
 import { type Ok, SqlError } from './protocol/ok-error-and-row-packets.ts';
 import type { Credentials, ServerConnection } from './server-connection.ts';
 
@@ -25,7 +25,7 @@ interface Free {
 export const INTERNAL_TIMEOUT_MS = 30_000;
 /**
  * How long an unused server connection stays open. The time is short, because the connection keeps a Mysql
- * awake and counts against the limit of its last account.
+ * awake and counts against the limit of its account.
  */
 const UNUSED_TIMEOUT_MS = 1_000;
 /**
@@ -117,12 +117,9 @@ export class Connections {
     for (const server of this.#open) if (which(server)) server.wire.destroy();
   }
 
-  #takeFree({ user, capabilities }: Credentials): ServerConnection | undefined {
+  #takeFree(credentials: Credentials): ServerConnection | undefined {
     this.#free = this.#free.filter(({ server }) => !server.wire.ended && server.wire.unread.length === 0);
-    const fits = ({ server }: Free): boolean =>
-      server.capabilities === ((capabilities | ON_EVERY_SERVER) & (server.greeting?.capabilities ?? 0));
-    const own = this.#free.findLastIndex((one) => fits(one) && one.server.user === user);
-    const index = own < 0 ? this.#free.findLastIndex(fits) : own;
+    const index = this.#free.findLastIndex(({ server }) => server.canServe(credentials));
     return index < 0 ? undefined : this.#free.splice(index, 1)[0]?.server;
   }
 
@@ -133,8 +130,9 @@ export class Connections {
    */
   async #dialWithinCap(): Promise<ServerConnection> {
     while (this.#open.size + this.#dialling >= this.#cap) {
-      this.#free.shift()?.server.quit(INTERNAL_TIMEOUT_MS);
-      await this.#closing.promise;
+      const unused = this.#free.shift()?.server;
+      unused?.quit(INTERNAL_TIMEOUT_MS);
+      await (unused?.closed ?? this.#closing.promise);
     }
     this.#dialling += 1;
     try {

@@ -22,6 +22,12 @@ export class PacketSocket {
   sequence = 0;
   /** The reason why the connection has ended, or undefined while it is open. */
   ended: Closed | undefined;
+  /** Called when the peer closes its sending side. It may still read, or it may have died. */
+  onHalfClose: (() => void) | undefined;
+  #isPeerHalfClosed = false;
+  #isHalfClosed = false;
+  #halfCloseTarget: PacketSocket | undefined;
+  readonly #tcp: Socket;
   #socket: Socket;
   #wake: (() => void) | undefined;
   #wakeWriter: (() => void) | undefined;
@@ -30,6 +36,7 @@ export class PacketSocket {
 
   constructor(socket: Socket, onClose: () => void) {
     this.#onClose = onClose;
+    this.#tcp = socket;
     this.#socket = this.#listenTo(socket);
   }
 
@@ -48,7 +55,7 @@ export class PacketSocket {
   /** Waits until more bytes are in `unread`. Throws Closed if the connection ends first. */
   async more(): Promise<void> {
     const known = this.unread.length;
-    if (!this.ended) {
+    if (!this.ended && !this.#isPeerHalfClosed) {
       if (this.#socket.isPaused()) this.#socket.resume();
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
@@ -78,7 +85,7 @@ export class PacketSocket {
   }
 
   write(bytes: Buffer): void {
-    if (this.#socket.writable) this.#socket.write(bytes);
+    if (this.#socket.writable && !this.#isHalfClosed) this.#socket.write(bytes);
   }
 
   get isFull(): boolean {
@@ -103,9 +110,33 @@ export class PacketSocket {
    * Flushes pending writes, closes this side of the connection and discards further input. The socket is
    * destroyed if the peer has not closed its side within `timeoutMs`.
    */
-  end(timeoutMs?: number): void {
+  end(timeoutMs: number): void {
+    this.#socket.end();
+    this.discardUntilClosed(timeoutMs);
+  }
+
+  /**
+   * Flushes pending writes and closes the sending side of the TCP connection, without the closing message of
+   * TLS. A MySQL server that waits for a lock takes any unread bytes as a sign that its client is alive.
+   */
+  closeSendingSide(): void {
+    if (this.#socket.writable && !this.#isHalfClosed) this.#socket.write(EMPTY, () => this.#tcp.end());
+    this.#isHalfClosed = true;
+  }
+
+  /**
+   * Closes the sending side of `target` as soon as the peer has closed its own and has no input left. Pass
+   * undefined to cancel that.
+   */
+  passHalfCloseTo(target: PacketSocket | undefined): void {
+    this.#halfCloseTarget = target;
+    if (this.#isPeerHalfClosed && this.unread.length === 0) target?.closeSendingSide();
+  }
+
+  /** Discards further input, and destroys the socket if the peer has not closed it within `timeoutMs`. */
+  discardUntilClosed(timeoutMs: number | undefined): void {
     this.#stop();
-    this.#socket.end().resume();
+    this.#socket.resume();
     if (timeoutMs === undefined || this.#socket.destroyed) return;
     const timer = setTimeout(() => this.destroy(), timeoutMs).unref();
     this.#socket.once('close', () => clearTimeout(timer));
@@ -118,6 +149,7 @@ export class PacketSocket {
   #listenTo(socket: Socket): Socket {
     return socket
       .on('data', this.#received)
+      .on('end', this.#peerHalfClosed)
       .on('drain', () => this.#wakeWriter?.())
       .on('error', (error) => {
         this.#cause = error;
@@ -135,6 +167,15 @@ export class PacketSocket {
     this.#wake = undefined;
     if (wake) wake();
     else if (this.unread.length >= HEAD_BYTES) this.#socket.pause();
+  };
+
+  readonly #peerHalfClosed = (): void => {
+    // Any other socket is about to close, and reports that.
+    if (!this.#socket.allowHalfOpen) return;
+    this.#isPeerHalfClosed = true;
+    this.#wake?.();
+    this.passHalfCloseTo(this.#halfCloseTarget);
+    this.onHalfClose?.();
   };
 
   readonly #closed = (): void => {

@@ -1,13 +1,23 @@
 /**
  * An in-memory cache of the passwords that the server has accepted. A client whose password is cached needs
  * neither TLS nor the RSA public key, as with the server's own caching_sha2_password cache. The server still
- * verifies every login.
+ * verifies every login. The pooler repeats a client's login only while its password is in this cache, because
+ * an account with FAILED_LOGIN_ATTEMPTS is locked after a few refusals.
  */
 import { timingSafeEqual } from 'node:crypto';
+import { accessDenied, ERRNO } from './errors.ts';
 import { authResponseFor, CACHING_SHA2 } from './protocol/auth.ts';
+import { SqlError } from './protocol/ok-error-and-row-packets.ts';
+import type { Credentials } from './server-connection.ts';
 
-/** The maximum number of cached passwords for one account, which has two during a rotation. */
-const MAX_PER_ACCOUNT = 2;
+/** Runs an attempt to log in to the server, or throws if it must not be made. */
+export type LoginGuard = <Value>(attempt: () => Promise<Value>) => Promise<Value>;
+
+/**
+ * The maximum number of cached passwords for one account. Two are valid during a rotation, and outdated ones
+ * stay until the server has refused them.
+ */
+const MAX_PER_ACCOUNT = 4;
 const MAX_ACCOUNTS = 10_000;
 /**
  * The maximum number of users to report as missing from the cache. Unauthenticated clients can send any name,
@@ -19,6 +29,8 @@ const LACKING_FOR_MS = 60_000;
 export class PasswordCache {
   readonly #known = new Map<string, readonly string[]>();
   readonly #lacking = new Map<string, number>();
+  /** The latest repeated login of each account that failed logins can lock. */
+  readonly #lockable = new Map<string, Promise<unknown>>();
 
   /**
    * The users whose clients recently failed to send their full password without TLS. They can log in only
@@ -40,7 +52,50 @@ export class PasswordCache {
     });
   }
 
-  accepted(user: string, password: string): void {
+  /** Returns the guard for a client's own login. It always reaches the server, as on a direct connection. */
+  guardForLogin({ user, password }: Credentials): LoginGuard {
+    return async (attempt) => {
+      try {
+        const value = await attempt();
+        this.#accepted(user, password);
+        return value;
+      } catch (error) {
+        if (error instanceof SqlError && error.errno === ERRNO.ACCESS_DENIED) this.#refused(user, password);
+        throw error;
+      }
+    };
+  }
+
+  /**
+   * Returns the guard for a login that the pooler repeats for a connected client. Those of a lockable account
+   * take turns, because simultaneous attempts would all fail before the first refusal is known.
+   */
+  guardForRepeatedLogin(credentials: Credentials): LoginGuard {
+    const { user, password } = credentials;
+    const ifCached: LoginGuard = (attempt) =>
+      this.#known.get(user)?.includes(password)
+        ? this.guardForLogin(credentials)(attempt)
+        : Promise.reject(accessDenied(user, 'the password is no longer valid; connect with the current one'));
+    return (attempt) => {
+      const turn = this.#lockable.get(user)?.then(() => ifCached(attempt));
+      if (!turn) return ifCached(attempt);
+      this.#lockable.set(
+        user,
+        turn.then(
+          () => undefined,
+          () => undefined,
+        ),
+      );
+      return turn;
+    };
+  }
+
+  setLockable(user: string, isLockable: boolean): void {
+    if (isLockable) renew(this.#lockable, user, this.#lockable.get(user) ?? Promise.resolve(), MAX_ACCOUNTS);
+    else this.#lockable.delete(user);
+  }
+
+  #accepted(user: string, password: string): void {
     this.#lacking.delete(user);
     renew(
       this.#known,
@@ -50,7 +105,7 @@ export class PasswordCache {
     );
   }
 
-  refused(user: string, password: string): void {
+  #refused(user: string, password: string): void {
     if (this.#known.has(user)) this.#known.set(user, this.#others(user, password));
   }
 

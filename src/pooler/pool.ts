@@ -5,6 +5,7 @@
 import type { PinReason, PoolerReport, WaitCause } from '../api/pooler-report.ts';
 import { isAccountFull, waitTimedOut } from './errors.ts';
 import { Connections, INTERNAL_TIMEOUT_MS, type LoggedIn } from './open-and-reuse-connections.ts';
+import type { LoginGuard } from './password-cache.ts';
 import { SwitchoverGate, type SwitchoverGateOptions } from './pause-during-switchover.ts';
 import { type ConnectionPurpose, Queue, type Slot, type Waiter } from './pool/fair-wait-queue.ts';
 import {
@@ -120,14 +121,19 @@ export class Pool {
    * Waits until the pool has room, and returns a server connection that is logged in with these credentials.
    * Temporary failures are retried. Throws if the server refuses the login or the wait times out.
    */
-  async acquire(credentials: Credentials, work: ConnectionPurpose, signal: AbortSignal): Promise<Granted> {
+  async acquire(
+    credentials: Credentials,
+    work: ConnectionPurpose,
+    signal: AbortSignal,
+    guard: LoginGuard,
+  ): Promise<Granted> {
     const since = performance.now();
     const waiter = { account: credentials.user, since, work, deadline: since + this.#waitTimeoutMs };
     const isFinal = this.#connections.finalErrorCheck(credentials.user, this.#settings.accountFullMs);
     for (;;) {
       const slot = await this.#slotFor(waiter, signal);
       try {
-        const loggedIn = await this.#connections.logIn(credentials, this.gate);
+        const loggedIn = await guard(() => this.#connections.logIn(credentials, this.gate));
         this.gate.lastError = '';
         if (!signal.aborted) return { slot, ...loggedIn };
         loggedIn.server.quit(INTERNAL_TIMEOUT_MS);
@@ -159,6 +165,11 @@ export class Pool {
   limit(account: string, limit: number): void {
     const share = limit > 0 ? Math.max(1, Math.floor(limit / this.#settings.pods)) : undefined;
     this.#queue.setLimit(account, share, performance.now());
+  }
+
+  /** True if a waiting client could use this slot. */
+  isNeeded(slot: Slot): boolean {
+    return this.#need.demandFor(slot) > 0;
   }
 
   mustYield(holder: Holder, isControl: boolean): boolean {

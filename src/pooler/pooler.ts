@@ -13,6 +13,7 @@ import { Client } from './client-connection.ts';
 import { Clients } from './client-ids-and-kill.ts';
 import { servingCommands } from './dispatch-commands.ts';
 import { tooManyClients } from './errors.ts';
+import { AbandonedSessions } from './kill-abandoned-sessions.ts';
 import { reconcilerNotifier } from './notify-reconciler.ts';
 import { INTERNAL_TIMEOUT_MS } from './open-and-reuse-connections.ts';
 import { Closed } from './packet-socket.ts';
@@ -44,6 +45,11 @@ const MAX_CLIENTS = 5_000;
  * server connection does not count.
  */
 const LOGIN_TIMEOUT_MS = 10_000;
+/**
+ * How long the commands of a client that has closed its sending side may keep others waiting. TCP does not
+ * show whether such a client has died or still awaits its response.
+ */
+const HALF_CLOSE_GRACE_MS = 3_000;
 const KEEPALIVE_MS = 30_000;
 /** How long a terminating pod keeps accepting clients, because kube-proxy may still route them here. */
 const ROUTE_LAG_MS = 5_000;
@@ -61,7 +67,8 @@ const DRAIN_POLL_MS = 20;
 
 export async function startPooler(settings: PoolerSettings, log: (message: string) => void): Promise<Pooler> {
   const certificates = new Certificates(settings.tlsFolder, log);
-  const pool = new Pool(settings, { dial: dialling(settings), certificates, log });
+  const toPrimary = { dial: dialling(settings), certificates, log };
+  const pool = new Pool(settings, toPrimary);
   const clients = new Clients(pool.gate);
   const { loginTimeoutMs = LOGIN_TIMEOUT_MS, graceSeconds = 0 } = settings;
   // The memory budgets below are fractions of the V8 heap limit, which is half of the pod's memory limit.
@@ -75,6 +82,8 @@ export async function startPooler(settings: PoolerSettings, log: (message: strin
     passwords,
     texts,
     loginTimeoutMs,
+    halfCloseGraceMs: settings.halfCloseGraceMs ?? HALF_CLOSE_GRACE_MS,
+    abandonedSessions: new AbandonedSessions(toPrimary),
     notify: reconcilerNotifier(settings),
   };
 
@@ -99,7 +108,10 @@ export async function startPooler(settings: PoolerSettings, log: (message: strin
     ...pool.report(),
     lacksPassword: passwords.lacking,
   });
-  const sql = createServer({ noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEPALIVE_MS }, serve);
+  const sql = createServer(
+    { allowHalfOpen: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEPALIVE_MS },
+    serve,
+  );
   const status = statusServer(report);
   const listen = async (server: Server, port: number): Promise<number> => {
     await once(server.listen({ port, host: settings.host, backlog: MAX_CLIENTS }), 'listening');

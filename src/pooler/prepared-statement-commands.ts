@@ -79,7 +79,7 @@ export async function sendLongData(client: Client, head: CommandHead): Promise<v
   const { statements } = client.session;
   const statement = statements.get(idIn(head));
   if (!statement) return relayRest(head, client.wire);
-  const lease = await client.attach({ isControl: false, mayYield: true });
+  const lease = await client.attach({ purpose: 'any', mayYield: true });
   const error = await putServerId(head, lease, statement);
   if (error) throw error;
   statements.tie(statement, 'long-data', true);

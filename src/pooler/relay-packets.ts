@@ -106,7 +106,8 @@ async function relayFile(client: PacketSocket, server: PacketSocket): Promise<vo
 
 /**
  * Streams the server's response to the client. A client that stops reading for `writeTimeoutMs` is
- * disconnected.
+ * disconnected. If the client closes its sending side meanwhile, the server sees that too, and reacts as on a
+ * direct connection: it ends a sleep or a wait for a named or metadata lock, and finishes other statements.
  */
 export async function relayResponse(
   response: ResponseStreamParser,
@@ -118,7 +119,8 @@ export async function relayResponse(
     const out: Buffer[] = [];
     server.take(response.feed(server.unread, out));
     if (out.length > 0) client.write(out.length === 1 && out[0] ? out[0] : Buffer.concat(out));
-    if (response.isDone) return;
+    if (response.isDone) return client.passHalfCloseTo(undefined);
+    client.passHalfCloseTo(server);
     if (response.awaitsFile) {
       await relayFile(client, server);
       response.awaitsFile = false;

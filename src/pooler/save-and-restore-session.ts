@@ -5,7 +5,7 @@
  */
 import { PIN_REASONS, type PinReason } from '../api/pooler-report.ts';
 import { PROBE } from '../mysql/pooler/procedure-names.ts';
-import { accessDenied, needsTls, notSupported } from './errors.ts';
+import { needsTls, notSupported } from './errors.ts';
 import { command } from './protocol/commands.ts';
 import { COM } from './protocol/constants.ts';
 import { lastCollationIn, type ResultEndPacket, type SqlError } from './protocol/ok-error-and-row-packets.ts';
@@ -98,19 +98,6 @@ export async function startSessionTracking(
     hasTransactions: hasTransactions === '1',
   };
   return Number(limit ?? 0);
-}
-
-/**
- * Throws an access error if the account requires TLS. The server sees only the pooler's TLS connection, so it
- * cannot enforce REQUIRE SSL on a client without TLS.
- */
-export async function refuseIfTlsRequired(server: ServerConnection): Promise<void> {
-  const [definition] = await server.row('SHOW CREATE USER CURRENT_USER()');
-  if (
-    !definition?.includes(' REQUIRE NONE ') ||
-    / REQUIRE (SSL|X509|SUBJECT|ISSUER|CIPHER) /.test(definition)
-  )
-    throw accessDenied(server.user, 'the account requires TLS');
 }
 
 /**

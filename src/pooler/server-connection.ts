@@ -49,12 +49,15 @@ export class ServerConnection {
   /** Called when the socket has closed. */
   onClose: (() => void) | undefined;
   readonly closed: Promise<void>;
+  isClosed = false;
   #nonce: Buffer = Buffer.alloc(0);
+  #loginCollation = 0;
 
   constructor(socket: Socket) {
     const closed = Promise.withResolvers<void>();
     this.closed = closed.promise;
     this.wire = new PacketSocket(socket, () => {
+      this.isClosed = true;
       this.onClose?.();
       closed.resolve();
     });
@@ -73,7 +76,8 @@ export class ServerConnection {
    * presented a certificate from the Mysql's CA.
    */
   async logIn(credentials: Credentials, secureContext: SecureContext): Promise<Ok> {
-    this.capabilities = (credentials.capabilities | ON_EVERY_SERVER) & (this.greeting?.capabilities ?? 0);
+    this.capabilities = this.#capabilitiesFor(credentials);
+    this.#loginCollation = credentials.collation;
     const login = { ...credentials, capabilities: this.capabilities };
     this.wire.send(tlsRequest(login));
     // Skip the host name check, because a member's certificate need not include the name of the Service.
@@ -84,6 +88,18 @@ export class ServerConnection {
     if (this.wire.ended) throw this.wire.ended;
     this.wire.send(loginPayload(login, this.#proof(credentials)));
     return this.#authenticate(credentials);
+  }
+
+  /**
+   * True if a client has this connection's account and capability flags. A user name that is not ASCII may
+   * name another account in another character set, so the collation must then match too.
+   */
+  canServe(login: Login): boolean {
+    return (
+      login.user === this.user &&
+      (login.collation === this.#loginCollation || /^[ -~]*$/.test(login.user)) &&
+      this.#capabilitiesFor(login) === this.capabilities
+    );
   }
 
   /**
@@ -143,11 +159,17 @@ export class ServerConnection {
 
   /**
    * Closes the connection with COM_QUIT, so that the server does not count an aborted client. No command may
-   * be in progress.
+   * be in progress. The server closes first, because the side that does so blocks its port for a minute, and
+   * a pod with many accounts closes hundreds of connections a second.
    */
   quit(timeoutMs: number): void {
     if (this.user) this.wire.write(packet(0, command(COM.QUIT)));
-    this.wire.end(timeoutMs);
+    else this.wire.closeSendingSide();
+    this.wire.discardUntilClosed(timeoutMs);
+  }
+
+  #capabilitiesFor({ capabilities }: Login): number {
+    return (capabilities | ON_EVERY_SERVER) & (this.greeting?.capabilities ?? 0);
   }
 
   #proof({ password }: Credentials): Proof {

@@ -32,6 +32,7 @@ export interface PoolerSettings {
   /** This setting and the following ones let tests override the defaults. */
   readonly waitTimeoutMs?: number;
   readonly loginTimeoutMs?: number;
+  readonly halfCloseGraceMs?: number;
   readonly releaseAfterMs?: number;
   readonly accountFullMs?: number;
   readonly heapBytes?: number;

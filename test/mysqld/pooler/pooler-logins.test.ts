@@ -64,6 +64,34 @@ describe('logins through the pooler', { skip: noMysqld || without('probe', '8.0.
       await until('its clients are disconnected', () => pooler.report().clients === 0);
     });
 
+  test('a password change does not lock the account, and changing it back serves the remaining clients', async () => {
+    await bench.server.account('strict', 'one', ['ALL ON shop.*']);
+    await bench.server.sql('ALTER USER strict FAILED_LOGIN_ATTEMPTS 2 PASSWORD_LOCK_TIME 1');
+    const pooler = await bench.pooler({ serverConnections: 4 });
+    const connect = (password: string) => bench.connect(pooler, { user: 'strict', password });
+    const idle = await connect('one');
+    const busy = await Promise.all(Array.from({ length: 6 }, () => connect('one')));
+    await pooler.releaseIdle();
+    await bench.server.sql("ALTER USER strict IDENTIFIED BY 'two'");
+    await Promise.all(busy.map((one) => assert.rejects(one.query('SELECT 1'), { errno: 1045 })));
+    assert.equal(await value(await connect('two'), 'SELECT 1'), 1);
+    await bench.server.sql("ALTER USER strict IDENTIFIED BY 'one'");
+    await connect('one');
+    assert.equal(await value(idle, 'SELECT 2'), 2);
+  });
+
+  test('a server connection serves only one account, also after a change of user', async () => {
+    await bench.account('neighbour');
+    await bench.server.sql('CREATE VIEW shop.server_id AS SELECT CONNECTION_ID() AS id');
+    const pooler = await bench.pooler({ serverConnections: 1 });
+    const [one, other] = [await bench.connect(pooler), await bench.connect(pooler, { user: 'neighbour' })];
+    const ids = [];
+    for (const client of [one, other, one]) ids.push(await value(client, 'SELECT id FROM server_id'));
+    await one.changeUser({ user: 'neighbour' });
+    ids.push(await value(one, 'SELECT id FROM server_id'));
+    assert.equal(new Set(ids).size, 4);
+  });
+
   test('an owner compresses its own session by a privilege or a procedure, and no other client’s', async () => {
     const SET = 'SET SESSION binlog_transaction_compression = ON';
     const IS_ON = 'SELECT @@binlog_transaction_compression';

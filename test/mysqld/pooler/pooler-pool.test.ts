@@ -47,7 +47,7 @@ describe('the pool', { skip: noMysqld || without('probe', '8.0.21') }, () => {
 
   test('never exceeds its cap, while clients of two accounts and two drivers come, work and hang up', async () => {
     const service = await bench.service();
-    const pooler = await gated({ primary: service.address, serverConnections: 6 });
+    const pooler = await gated({ primary: service.address, serverConnections: 6, halfCloseGraceMs: 60_000 });
     const found = await times(120, async (index) => {
       const options = { user: index % 2 ? 'app' : 'other', multipleStatements: index % 3 === 0 };
       const client = await bench.connect(pooler, options);
@@ -64,7 +64,7 @@ describe('the pool', { skip: noMysqld || without('probe', '8.0.21') }, () => {
   });
 
   test('a statement whose client has left keeps its place until the server has ended it', async () => {
-    const pooler = await gated({ serverConnections: 2 });
+    const pooler = await gated({ serverConnections: 2, halfCloseGraceMs: 60_000 });
     const [leaving, next, holder] = [
       await bench.connect(pooler),
       await bench.connect(pooler),
@@ -77,10 +77,7 @@ describe('the pool', { skip: noMysqld || without('probe', '8.0.21') }, () => {
     await until('it runs', async () => (await bench.sessionsOf('app', "INFO LIKE 'DELETE%'")).length === 1);
     leaving.destroy();
     const served = value(next, 'SELECT COUNT(*) FROM t WHERE id = 1000');
-    await until(
-      'the next one waits',
-      () => pooler.report().clients === 1 && pooler.report().waiting['pool-full'] === 1,
-    );
+    await until('the next one waits', () => pooler.report().waiting['pool-full'] === 1);
     await holder.query('COMMIT');
     assert.equal(await served, 0);
   });
@@ -105,6 +102,23 @@ describe('the pool', { skip: noMysqld || without('probe', '8.0.21') }, () => {
     await served[0]?.query('COMMIT');
     await until('one more is served', () => served.length === 3);
     assert.equal(served[2], modest);
+  });
+
+  test('an account with an open transaction is served beside a busier one', async () => {
+    const pooler = await bench.pooler({ waitTimeoutMs: 30_000 });
+    const [open, waiting] = [await bench.connect(pooler), await bench.connect(pooler)];
+    const rivals = await times(3, () => bench.connect(pooler, { user: 'other' }));
+    await pooler.releaseIdle();
+    await open.query('BEGIN');
+    let isServed = false;
+    const busy = rivals.map(async (rival) => {
+      while (!isServed) await rival.query('DO SLEEP(0.01)');
+    });
+    await until('the rivals queue', () => pooler.report().waiting['pool-full'] === 2);
+    const outcome = await value(waiting, 'SELECT 1').catch(({ errno }) => errno);
+    isServed = true;
+    await Promise.all(busy);
+    assert.equal(outcome, 1);
   });
 
   test('a wait that runs out names what holds the pool, and leaves the session as it was', async () => {

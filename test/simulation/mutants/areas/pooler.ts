@@ -3,7 +3,7 @@ import type { Guard } from './guard.ts';
 
 const DIFFERENTIAL = ['test/mysqld/pooler/differential.test.ts'];
 const LOGINS = ['test/mysqld/pooler/pooler-logins.test.ts'];
-const POOL = ['test/mysqld/pooler/pooler-pool.test.ts'];
+const DEAD_CLIENTS = ['test/mysqld/pooler/pooler-dead-clients.test.ts'];
 
 export const pooler: readonly Guard[] = [
   {
@@ -53,8 +53,8 @@ export const pooler: readonly Guard[] = [
     name: 'pooler-require-ssl',
     against: 'an account that requires TLS gets in without',
     file: 'src/pooler/client-connection.ts',
-    find: 'if (!this.#handshake.hasTls) await',
-    replace: 'if (!this.#handshake) await',
+    find: 'if (!this.#handshake.hasTls &&',
+    replace: 'if (!this.#handshake &&',
     killers: LOGINS,
     testPattern: 'REQUIRE SSL',
   },
@@ -64,7 +64,43 @@ export const pooler: readonly Guard[] = [
     file: 'src/pooler/connection-lease.ts',
     find: 'this.#pool.gate.hasSession ? undefined : ABANDONED_TIMEOUT_MS',
     replace: '0',
-    killers: POOL,
-    testPattern: 'whose client has left',
+    killers: DEAD_CLIENTS,
+    testPattern: 'nobody needs',
+  },
+  {
+    name: 'pooler-kill-needed',
+    against: 'a statement is killed although nobody waits for its connection',
+    file: 'src/pooler/kill-abandoned-sessions.ts',
+    find: ' && session.isNeeded()',
+    replace: '',
+    killers: DEAD_CLIENTS,
+    testPattern: 'nobody needs',
+  },
+  {
+    name: 'pooler-kill-label',
+    against: 'the session of a live client is killed in place of an abandoned one',
+    file: 'src/pooler/kill-abandoned-sessions.ts',
+    find: 'ATTR_VALUE = ',
+    replace: 'ATTR_VALUE <> ',
+    killers: DEAD_CLIENTS,
+    testPattern: 'no other session',
+  },
+  {
+    name: 'pooler-one-account',
+    against: 'a server connection passes from one account to another',
+    file: 'src/pooler/server-connection.ts',
+    find: 'login.user === this.user &&',
+    replace: '',
+    killers: LOGINS,
+    testPattern: 'only one account',
+  },
+  {
+    name: 'pooler-logins-in-turn',
+    against: 'simultaneous logins with a changed password lock the account',
+    file: 'src/pooler/password-cache.ts',
+    find: 'if (isLockable)',
+    replace: 'if (!isLockable)',
+    killers: LOGINS,
+    testPattern: 'does not lock',
   },
 ];

@@ -1,0 +1,104 @@
+/** What becomes of the statements of pooled clients that die, or that close only their sending side. */
+import assert from 'node:assert/strict';
+import { connect, type Socket } from 'node:net';
+import { after, afterEach, before, describe, test } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
+import { DEMAND_POLL_MS } from '../../../src/pooler/kill-abandoned-sessions.ts';
+import type { Pooler } from '../../../src/pooler/pooler.ts';
+import { noMysqld, without } from '../support/installation.ts';
+import { Bench, HOST, TLS, until, value } from '../support/pooler-bench.ts';
+
+/** A process that dies sends a FIN, or an RST if it has unread input. */
+const fin = (socket: Socket) => socket.destroy();
+const rst = (socket: Socket) => socket.resetAndDestroy();
+const INCREMENT = 'UPDATE counter SET n = n + 1';
+
+describe('a client that leaves the pooler', { skip: noMysqld || without('probe', '8.0.21') }, () => {
+  let bench: Bench;
+  before(async () => {
+    bench = await Bench.create('innodb_lock_wait_timeout=600');
+    await bench.account('other');
+    await bench.server.sql('CREATE TABLE shop.counter (n INT)', 'INSERT INTO shop.counter VALUES (0)');
+  });
+  afterEach(async () => {
+    await bench.endTest();
+    await untilSessions(0);
+    await bench.server.sql('UPDATE shop.counter SET n = 0');
+  });
+  after(() => bench?.[Symbol.asyncDispose]());
+
+  const untilSessions = (count: number, where?: string) =>
+    until(`${count} sessions`, async () => (await bench.sessionsOf('app', where)).length === count);
+  const withSocket = async (pooler: Pooler, options = {}) => {
+    const stream = connect({ port: pooler.sqlPort, host: HOST, allowHalfOpen: true });
+    return [await bench.connect(pooler, { stream, ...options }), stream] as const;
+  };
+  const holding = async (sql: string) => {
+    const holder = await bench.connect({ sqlPort: bench.server.port }, { user: 'other' });
+    await holder.query('BEGIN');
+    await holder.query(sql);
+    return holder;
+  };
+  /** Starts the statement in two clients, which then die in the two ways. */
+  async function dieDuring(pooler: Pooler, sql: string) {
+    const [[one, first], [other, second]] = [await withSocket(pooler, TLS), await withSocket(pooler)];
+    for (const client of [one, other]) client.query(sql).catch(() => undefined);
+    await untilSessions(2, `INFO = "${sql}"`);
+    fin(first);
+    rst(second);
+  }
+
+  test('has its wait for a named lock ended by the server, as on a direct connection', async () => {
+    const pooler = await bench.pooler({ passwordFile: bench.passwordFile, serverConnections: 3 });
+    await holding("DO GET_LOCK('leader', 0)");
+    await dieDuring(pooler, "SELECT GET_LOCK('leader', -1)");
+    await untilSessions(0);
+    await until('the pod is unused', () => pooler.report().serverConnections + pooler.report().clients === 0);
+  });
+
+  test('has its statement finished if nobody needs its connection, which counts until then', async () => {
+    const pooler = await bench.pooler({ halfCloseGraceMs: 0 });
+    const holder = await holding(INCREMENT);
+    await dieDuring(pooler, INCREMENT);
+    await pause(4 * DEMAND_POLL_MS);
+    assert.equal(pooler.report().serverConnections, 2);
+    await holder.query('COMMIT');
+    await untilSessions(0);
+    assert.equal(await value(holder, 'SELECT n FROM counter'), 3);
+  });
+
+  test('has its session killed when the pool is full, and no other session is', async () => {
+    const pooler = await bench.pooler({ serverConnections: 3, halfCloseGraceMs: 0, waitTimeoutMs: 30_000 });
+    const [holder, live] = [await holding(INCREMENT), await bench.connect(pooler)];
+    await live.query('BEGIN');
+    await dieDuring(pooler, INCREMENT);
+    for (const _ of [1, 2]) await (await bench.connect(pooler, { user: 'other' })).query('BEGIN');
+    await holder.query('COMMIT');
+    assert.equal(await value(live, 'SELECT n FROM counter FOR UPDATE'), 1);
+  });
+
+  test('gets its response if it closes only its sending side, with or without a server connection', async () => {
+    const pooler = await bench.pooler({ halfCloseGraceMs: 60_000 });
+    for (const isReleased of [false, true]) {
+      const [client, socket] = await withSocket(pooler, { multipleStatements: true });
+      if (isReleased) await pooler.releaseIdle();
+      const response = client.query({ sql: `${INCREMENT}; SELECT REPEAT('x', 8000000)`, rowsAsArray: true });
+      socket.end();
+      // Read slowly, so that the server closes its connection while the pooler still has rows to relay.
+      socket.on('data', () => void (socket.pause() && setTimeout(() => socket.resume(), 2)));
+      assert.equal(String(((await response)[0] as unknown[])[1]).length, 8_000_000);
+    }
+    assert.deepEqual(await bench.server.sql('SELECT n FROM shop.counter'), [{ n: 2 }]);
+  });
+
+  test('does not have a queued statement run long afterwards', async () => {
+    const pooler = await bench.pooler({ serverConnections: 1, halfCloseGraceMs: 100 });
+    const [[client, socket], holder] = [await withSocket(pooler), await bench.connect(pooler)];
+    await holder.query('BEGIN');
+    const response = client.query(INCREMENT);
+    socket.end();
+    await assert.rejects(response, { errno: 1317 });
+    await holder.query('COMMIT');
+    assert.equal(await value(await bench.connect(pooler), 'SELECT n FROM counter'), 0);
+  });
+});
