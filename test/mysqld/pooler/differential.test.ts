@@ -1,6 +1,7 @@
 /**
  * The pooler's one rule: the same result as a direct connection, or an error. differential/scene.ts lists the exceptions.
  * SEED=N draws other programs, STATEMENTS=100000 makes the long run, and PROGRAM=N runs only the one that failed.
+ * SCENES=REGEX draws only the scenes whose kind matches.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -8,26 +9,26 @@ import { SEED } from '../../support/random.ts';
 import { noMysqld, without } from '../support/installation.ts';
 import { PooledServer } from '../support/pooler.ts';
 import { compare, Tally } from './differential/compare.ts';
-import { kindsOf, POOL_SIZE, type Program, programs } from './differential/programs.ts';
-import { createSchema } from './differential/schema.ts';
+import { kindsOf, type Program, programs } from './differential/programs.ts';
+import { createSchema, POOL_SIZE } from './differential/schema.ts';
 
 const STATEMENTS = Number(process.env.STATEMENTS ?? 0);
 const KINDS = kindsOf(STATEMENTS > 0);
 const ONLY = Number(process.env.PROGRAM ?? 0);
 
 /** Enough for the statements that were asked for, and for every kind to meet forced handovers. */
-function chosen(): Program[] {
-  const [all, missing] = [[] as Program[], new Set(KINDS)];
+function* chosen(): Generator<Program> {
+  const missing = new Set(KINDS);
   let statements = 0;
   for (const program of programs(SEED)) {
-    if (program.number === ONLY) return [program];
-    all.push(program);
+    if (program.number === ONLY) return yield program;
+    if (ONLY) continue;
+    yield program;
     statements += program.turns.length;
     for (const kind of program.forcesHandovers ? program.kinds : []) missing.delete(kind);
-    if (!ONLY && statements >= STATEMENTS && (missing.size === 0 || all.length > KINDS.length)) break;
+    if (statements >= STATEMENTS && (missing.size === 0 || program.number > KINDS.length)) break;
   }
   assert.deepEqual([...missing], [], 'some kinds were never drawn');
-  return all;
 }
 
 test('a pool of two answers as direct connections do', {
@@ -40,25 +41,33 @@ test('a pool of two answers as direct connections do', {
     return server;
   };
   const [direct, pooled] = await Promise.all([start(), start()]);
-  await using pooler = await pooled.pooler({ serverConnections: POOL_SIZE, waitTimeoutMs: 30_000 });
-  const sides = { directPort: direct.port, pooledPort: pooled.port, pooler };
   const tally = new Tally();
-  const handovers = { forced: 0, natural: 0 };
+  /** The first failure of each kind. */
+  const failures = new Map<string, string>();
 
-  for (const program of chosen()) {
-    const before = pooler.report().handovers;
-    await compare(program, sides, tally).catch(({ message }: Error) =>
-      assert.fail([`SEED=${SEED} PROGRAM=${program.number}, ${message}`, ...pooled.log.slice(-5)].join('\n')),
-    );
-    handovers[program.forcesHandovers ? 'forced' : 'natural'] += pooler.report().handovers - before;
-    if (STATEMENTS > 0 && program.number % 50 === 0)
-      console.log(`${tally.statements} of ${STATEMENTS} statements`);
+  async function run(program: Program): Promise<void> {
+    // Each program has its own pooler, so that what a failed one has left cannot fail the next.
+    await using pooler = await pooled.pooler({ serverConnections: POOL_SIZE, waitTimeoutMs: 30_000 });
+    const sides = { directPort: direct.port, pooledPort: pooled.port, pooler };
+    for await (const { kind, message } of compare(program, sides, tally))
+      if (!failures.has(kind))
+        failures.set(kind, `SEED=${SEED} PROGRAM=${program.number}, ${kind} ${message}`);
+    const { handovers, waitTimeouts } = pooler.report();
+    tally.handovers[program.forcesHandovers ? 'forced' : 'natural'] += handovers;
+    if (failures.size === 0) assert.equal(waitTimeouts, 0);
   }
 
-  t.diagnostic(JSON.stringify({ ...tally, handovers }));
-  if (ONLY) return;
+  for (const program of chosen()) {
+    await run(program);
+    // Only a long run goes on after a failure, to count the refusals.
+    if (STATEMENTS === 0 && failures.size > 0) break;
+    if (program.number % 50 === 0) console.log(`${tally.statements} of ${STATEMENTS} statements`);
+  }
+
+  t.diagnostic(JSON.stringify(tally));
+  if (failures.size > 0) assert.fail([...failures.values(), ...pooled.log.slice(-5)].join('\n\n'));
+  if (ONLY || process.env.SCENES) return;
   // root's steps, and those that the pooler answers itself, take no connection
-  assert.ok(handovers.forced > tally.shareable / 2, 'few handovers were forced');
-  assert.ok(handovers.natural > 0, 'no client took the connection of another');
-  assert.equal(pooler.report().waitTimeouts, 0);
+  assert.ok(tally.handovers.forced > tally.shareable / 2, 'few handovers were forced');
+  assert.ok(tally.handovers.natural > 0, 'no client took the connection of another');
 });

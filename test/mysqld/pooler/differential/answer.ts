@@ -1,5 +1,5 @@
 /** Reads what a server answers into lines of text, which hold all that must be equal on both sides. */
-import { Fields, printable, type Wire } from './wire.ts';
+import { Fields, FULL_PACKET_BYTES, printable, type Wire } from './wire.ts';
 
 export const CAPABILITY = {
   foundRows: 1 << 1,
@@ -97,7 +97,9 @@ export class Answer {
   async #rows(): Promise<number> {
     for (;;) {
       const packet = await this.#wire.read();
-      if (packet[0] === EOF || packet[0] === ERROR) return this.end(packet);
+      // A row whose first value has 16 MB or more begins with the same byte as an EOF packet.
+      if ((packet[0] === EOF && packet.length < FULL_PACKET_BYTES) || packet[0] === ERROR)
+        return this.end(packet);
       this.lines.push(`row ${printable(packet)}`);
     }
   }

@@ -109,9 +109,22 @@ export class Client {
   }
 
   query(sql: string): Promise<Answer> {
+    return this.sendQuery(sql).results();
+  }
+
+  /** Returns the answer unread. */
+  sendQuery(sql: string): Answer {
+    return this.send(COM.QUERY, ...this.#queryParts(sql));
+  }
+
+  sendUnfinishedQuery(sql: string): Promise<unknown> {
+    return this.wire.unfinishedCommand(COM.QUERY, ...this.#queryParts(sql));
+  }
+
+  #queryParts(sql: string): Buffer[] {
     const count = int(this.#driver.tag === undefined ? 0 : 1, 1);
     const attributes = this.#hasAttributes ? [count, int(1, 1), ...this.#bound({})] : [];
-    return this.send(COM.QUERY, ...attributes, Buffer.from(sql)).results();
+    return [...attributes, Buffer.from(sql)];
   }
 
   execute(id: number, execution: Execution): Promise<Answer> {

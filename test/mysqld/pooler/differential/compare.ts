@@ -1,16 +1,19 @@
 /** Runs a program on two equal servers in step, directly on one and through a pooler on the other. */
 import assert from 'node:assert/strict';
 import type { Pooler } from '../../../../src/pooler/pooler.ts';
+import { messageOf } from '../../../../src/util/error-message.ts';
 import { Client } from './client.ts';
+import { LostDiagnostics } from './diagnostics.ts';
 import type { Program, Turn } from './programs.ts';
-import { CLIENTS, REFILL, TABLES } from './schema.ts';
-import { asRoot, type Outcome, type Refusal, type Seat, type Step } from './steps.ts';
+import { CLIENTS, REFILL } from './schema.ts';
+import type { Outcome, Seat, Step } from './steps.ts';
 import { ConnectionLost } from './wire.ts';
 
 const ROOT = { user: 'root', password: '', database: '', collation: 255 };
 const REFUSED = /^error 1235 #42000 Pooler:/;
 /** Of the other clients, a failure shows only the steps among the last so many. */
 const RECENT_TURNS = 12;
+const LABEL_LENGTH = 600;
 
 export interface Sides {
   readonly directPort: number;
@@ -23,16 +26,21 @@ export class Tally {
   statements = 0;
   /** Answers after which the pooler had to give the connection up. */
   shareable = 0;
-  readonly refused: Record<Refusal, number> = { diagnostics: 0, 'no-database': 0 };
+  readonly handovers = { forced: 0, natural: 0 };
+  /** How often the pooler answered with error 1235. */
+  readonly refused = { justified: 0, needless: 0, withoutDatabase: 0 };
 }
 
 class Side implements AsyncDisposable {
   readonly #root: Client;
   readonly #seats: readonly Seat[];
 
-  constructor(serverPort: number, port: number) {
+  constructor(serverPort: number, port: number, handOver: Seat['handOver']) {
     const root = new Client(serverPort, { capabilities: [] });
-    [this.#root, this.#seats] = [root, CLIENTS.map(() => ({ port, root, isDirect: port === serverPort }))];
+    [this.#root, this.#seats] = [
+      root,
+      CLIENTS.map(() => ({ port, root, handOver, isDirect: port === serverPort })),
+    ];
   }
 
   async refill(): Promise<void> {
@@ -52,43 +60,63 @@ class Side implements AsyncDisposable {
   }
 }
 
-/** Throws at the first difference, with the program so far. */
-export async function compare(program: Program, sides: Sides, tally: Tally): Promise<void> {
-  const { pooler } = sides;
-  await using direct = new Side(sides.directPort, sides.directPort);
-  await using pooled = new Side(sides.pooledPort, pooler.sqlPort);
-  await Promise.all([direct.refill(), pooled.refill()]);
+export interface Failure {
+  readonly kind: string;
+  /** What went wrong, and the program up to there. */
+  readonly message: string;
+}
 
-  async function play({ client, step, wasInterrupted }: Pick<Turn, 'client' | 'step' | 'wasInterrupted'>) {
-    const [actual, early] = await Promise.all([
-      pooled.run(client, step),
-      step.refusal ? undefined : direct.run(client, step),
-    ]);
-    // a refused statement has not run, so the direct side leaves it out
-    if (step.refusal && wasInterrupted && REFUSED.test(`${actual.lines[0]}`)) tally.refused[step.refusal]++;
-    else assertSame(actual, early ?? (await direct.run(client, step)));
+/** Yields each needless refusal, and ends at any other failure, after which the servers may differ. */
+export async function* compare(program: Program, sides: Sides, tally: Tally): AsyncGenerator<Failure> {
+  const { pooler } = sides;
+  await using direct = new Side(sides.directPort, sides.directPort, async () => undefined);
+  await using pooled = new Side(sides.pooledPort, pooler.sqlPort, () => pooler.releaseIdle());
+  await Promise.all([direct.refill(), pooled.refill()]);
+  const diagnostics = CLIENTS.map(() => new LostDiagnostics());
+
+  /** Returns the verdict on the pooler's refusal, if there was one. */
+  async function play(client: number, step: Step): Promise<keyof Tally['refused'] | undefined> {
+    const lost = diagnostics[client] ?? assert.fail();
+    const actual = await pooled.run(client, step);
+    lost.noteHandovers(pooler.report().handovers);
+    // A refused statement has not run, so the direct side leaves it out. The client's next step shows
+    // whether its connection is still open.
+    if (REFUSED.test(`${actual.lines[0]}`)) {
+      if (step.lacksDatabase) return 'withoutDatabase';
+      return lost.areReadBy(step) ? 'justified' : 'needless';
+    }
+    const expected = await direct.run(client, step);
+    assertSame(actual, expected);
+    if (!step.isOfRoot) lost.noteAnswer(step, expected.lines);
+    return undefined;
   }
 
-  async function handOver({ mostPinned, mayBePinned }: Turn): Promise<void> {
+  /** Forces a handover, and returns the pins if there are more than the scenes explain. */
+  async function handOver({ isInterruptible, mostPinned, mayBePinned }: Turn): Promise<string | undefined> {
+    if (!program.forcesHandovers || !isInterruptible) return undefined;
     await pooler.releaseIdle();
     const { pinned } = pooler.report();
     const count = Object.values(pinned).reduce((sum, clients) => sum + clients, 0);
-    assert.ok(count <= mostPinned, `a clean session is pinned: ${JSON.stringify(pinned)}`);
     if (!mayBePinned) tally.shareable++;
+    return count > mostPinned ? JSON.stringify(pinned) : undefined;
   }
 
-  for (const [at, turn] of program.turns.entries())
+  for (const [at, turn] of program.turns.entries()) {
+    const failure = (what: string, details = ''): Failure => ({
+      kind: `${turn.kind}: ${what}`,
+      message: `after ${tally.statements} statements: ${details}\n${listing(program.turns.slice(0, at + 1))}`,
+    });
     try {
-      await play(turn);
       tally.statements++;
-      if (program.forcesHandovers && turn.isInterruptible) await handOver(turn);
+      const verdict = await play(turn.client, turn.step);
+      if (verdict) tally.refused[verdict]++;
+      if (verdict === 'needless') yield failure('a needless error 1235');
+      const pins = await handOver(turn);
+      if (pins) return yield failure('a needless pin', pins);
     } catch (cause) {
-      throw new Error(
-        `${turn.kind}: ${(cause as Error).message}\n${listing(program.turns.slice(0, at + 1))}`,
-      );
+      return yield failure('a difference', messageOf(cause));
     }
-  for (const table of TABLES)
-    await play({ client: 0, step: asRoot(`SELECT * FROM ${table} ORDER BY id`), wasInterrupted: false });
+  }
 }
 
 function assertSame(actual: Outcome, expected: Outcome): void {
@@ -107,6 +135,14 @@ function assertSame(actual: Outcome, expected: Outcome): void {
   assert.ok(differences.length === 0, `the answers differ\n${differences.join('\n')}`);
 }
 
+/** Puts a label on one line, and leaves out the middle of a long one. */
+const shortened = (label: string): string =>
+  JSON.stringify(
+    label.length > LABEL_LENGTH
+      ? `${label.slice(0, LABEL_LENGTH / 2)}…${label.slice(-LABEL_LENGTH / 2)}`
+      : label,
+  );
+
 /** The last client's steps since it connected, and the recent ones of the others. */
 function listing(turns: readonly Turn[]): string {
   const last = turns.at(-1)?.client;
@@ -115,6 +151,6 @@ function listing(turns: readonly Turn[]): string {
   );
   return turns
     .filter(({ client }, at) => (client === last && at >= since) || at >= turns.length - RECENT_TURNS)
-    .map(({ client, step }) => `  client ${client}: ${step.label.slice(0, 220)}`)
+    .map(({ client, step }) => `  client ${client}: ${shortened(step.label)}`)
     .join('\n');
 }

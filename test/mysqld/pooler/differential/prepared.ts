@@ -12,7 +12,6 @@ import {
   prepare,
   query,
   RESET,
-  refusable,
   resetStatement,
 } from './steps.ts';
 
@@ -142,7 +141,7 @@ const PINNED = scenes(
       execute(name),
       ROWS,
       `USE ${own}`,
-      refusable('no-database', execute(name)),
+      { ...execute(name), lacksDatabase: true },
       close(name),
       SESSION,
     ],

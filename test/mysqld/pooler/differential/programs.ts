@@ -1,17 +1,22 @@
 /** Draws programs: the scenes of four clients, interleaved so that no step waits for a pool of two. */
 import { Random } from '../../../support/random.ts';
+import { ACCOUNT_SCENES } from './accounts.ts';
 import { CAPABILITY, type Capability } from './answer.ts';
 import type { Driver, Login } from './client.ts';
+import { DEATH_SCENES } from './deaths.ts';
+import { GENERATED_SCENES } from './generated.ts';
 import { OBJECT_SCENES } from './objects.ts';
 import { PREPARED_SCENES } from './prepared.ts';
 import { RESULT_SCENES } from './results.ts';
 import { type Draw, type Line, type Scene, SESSION } from './scene.ts';
-import { ACCOUNTS, CLIENTS, databasesOf } from './schema.ts';
-import { changeUser, close, connect, inBinary, query, RESET, refusable, type Step } from './steps.ts';
+import { ACCOUNTS, CLIENTS, databasesOf, POOL_SIZE, TABLES } from './schema.ts';
+import { HEAD_BYTES } from './spelling.ts';
+import { asRoot, changeUser, close, connect, declared, inBinary, query, RESET, type Step } from './steps.ts';
 import { TRANSACTION_SCENES } from './transactions.ts';
 import { VARIABLE_SCENES } from './variables.ts';
 
-export const POOL_SIZE = 2;
+/** How often each generated scene is in a deck, once every scene has been drawn in both protocols. */
+const GENERATED_COPIES = 12;
 const SCENES_IN_PROGRAM = 30;
 /** latin1_swedish_ci, utf8mb3_general_ci, utf8mb4_general_ci, utf8mb4_unicode_ci, utf8mb4_0900_ai_ci. */
 const COLLATIONS = [8, 33, 45, 224, 255];
@@ -25,7 +30,10 @@ const SCENES = [
   ...VARIABLE_SCENES,
   ...RESULT_SCENES,
   ...PREPARED_SCENES,
-];
+  ...GENERATED_SCENES,
+  ...ACCOUNT_SCENES,
+  ...DEATH_SCENES,
+].filter(({ kind }) => new RegExp(process.env.SCENES ?? '').test(kind));
 const PROTOCOLS = ['text', 'binary'] as const;
 
 interface Card {
@@ -49,8 +57,6 @@ export interface Turn {
   readonly step: Step;
   /** Whether a handover may follow. */
   readonly isInterruptible: boolean;
-  /** Whether the client may have lost its connection since its scene began. */
-  readonly wasInterrupted: boolean;
   /** How many clients may be pinned afterwards, and whether this one may. */
   readonly mostPinned: number;
   readonly mayBePinned: boolean;
@@ -72,39 +78,46 @@ export function* programs(seed: number): Generator<Program> {
     const forcesHandovers = number % 4 !== 0;
     const deck = forcesHandovers ? forced : natural;
     const hand = Array.from({ length: SCENES_IN_PROGRAM }, () => deck.next().value);
-    yield { number, forcesHandovers, ...new Author(random, forcesHandovers).write(hand) };
+    yield { number, forcesHandovers, ...new Author(random, number).write(hand) };
   }
 }
 
 /** All scenes in a random order, then each in its other protocol, and so on. */
 function* cards(random: Random): Generator<Card, never> {
   let deck = SCENES.map((scene): Card => ({ scene, protocol: random.pick(PROTOCOLS) }));
-  for (;;) {
-    for (const left = [...deck]; left.length > 0; ) yield* left.splice(random.below(left.length), 1);
+  for (let round = 0; ; round++) {
+    const left = round < PROTOCOLS.length ? [...deck] : deck.flatMap(weighted);
+    while (left.length > 0) yield* left.splice(random.below(left.length), 1);
     deck = deck.map(({ scene, protocol }) => ({ scene, protocol: protocol === 'text' ? 'binary' : 'text' }));
   }
+}
+
+function weighted(card: Card, _at: number, deck: readonly Card[]): Card[] {
+  if (card.scene.isSlow && deck.some(({ scene }) => !scene.isSlow)) return [];
+  return Array(card.scene.isGenerated ? GENERATED_COPIES : 1).fill(card);
 }
 
 interface Playing {
   readonly card: Card;
   readonly steps: Step[];
-  /** The number of the turn at which it began. */
-  readonly since: number;
 }
 
 class Author {
   readonly #random: Random;
-  readonly #forcesHandovers: boolean;
+  readonly #program: number;
   readonly #turns: Turn[] = [];
   readonly #kinds = new Set<string>();
   readonly #playing = new Map<number, Playing>();
   readonly #connected = new Set<number>();
   /** Most clients of a program have these, as only clients with the same ones inherit each other's connections. */
   readonly #usual: readonly Capability[];
+  /** Most clients of a program also have this account, for the same reason. */
+  readonly #account: (typeof ACCOUNTS)[number];
   #names = 0;
 
-  constructor(random: Random, forcesHandovers: boolean) {
-    [this.#random, this.#forcesHandovers] = [random, forcesHandovers];
+  constructor(random: Random, program: number) {
+    [this.#random, this.#program] = [random, program];
+    this.#account = random.pick(ACCOUNTS);
     this.#usual = CAPABILITIES.filter(() => random.chance(0.5));
   }
 
@@ -112,12 +125,22 @@ class Author {
     for (const card of hand) {
       if (card.scene.isAlone) this.#finishAll();
       const client = this.#advanceUntilFree();
-      this.#playing.set(client, { card, steps: this.#stepsOf(client, card), since: this.#turns.length });
+      this.#playing.set(client, { card, steps: this.#stepsOf(client, card) });
       this.#kinds.add(nameOf(card)).add(card.scene.kind).add(card.protocol);
       do this.#advance(client);
-      while ((card.scene.isAlone || card.scene.isUninterrupted) && this.#playing.has(client));
+      while (card.scene.isAlone && this.#playing.has(client));
     }
     this.#finishAll();
+    const last = {
+      kind: 'the end of the program',
+      isInterruptible: false,
+      mostPinned: 0,
+      mayBePinned: false,
+    };
+    // These statements show that no refusal has closed a connection.
+    for (const client of this.#connected) this.#turns.push({ ...last, client, step: query('DO 0') });
+    for (const table of TABLES)
+      this.#turns.push({ ...last, client: 0, step: asRoot(`SELECT * FROM ${table} ORDER BY id`) });
     return { turns: this.#turns, kinds: this.#kinds };
   }
 
@@ -146,19 +169,19 @@ class Author {
     const playing = this.#playing.get(client);
     const step = playing?.steps.shift();
     if (!playing || !step) return;
-    const { card, steps, since } = playing;
+    const { card, steps } = playing;
     if (steps.length === 0) this.#playing.delete(client);
-    const interrupts = (turn: Turn): boolean =>
-      turn.client !== client || (this.#forcesHandovers && turn.isInterruptible);
+    const goesOn = card.scene.isUninterrupted || (card.scene.isGenerated && this.#random.chance(0.5));
+    const isInterruptible = !goesOn || steps.length === 0;
     this.#turns.push({
       client,
       kind: nameOf(card),
       step,
-      isInterruptible: !card.scene.isUninterrupted || steps.length === 0,
-      wasInterrupted: this.#turns.slice(since).some(interrupts),
+      isInterruptible,
       mostPinned: this.#pinned.length,
       mayBePinned: this.#pinned.includes(client),
     });
+    if (!isInterruptible) this.#advance(client);
   }
 
   #stepsOf(client: number, { scene, protocol }: Card): Step[] {
@@ -184,11 +207,13 @@ class Author {
 
   #inProtocol(line: Line, protocol: Card['protocol']): Step[] {
     if (typeof line !== 'string' && 'run' in line) return [line];
-    const { sql, refusal } = typeof line === 'string' ? { sql: line, refusal: undefined } : line;
-    if (protocol === 'text') return [refusable(refusal, query(sql))];
+    if (protocol === 'text') return [query(line)];
     const name = `s${++this.#names}`;
-    const steps = inBinary(name, sql).map((step) => refusable(refusal, step));
-    return this.#random.chance(0.2) ? [...steps, close(name)] : steps;
+    const statement = declared(line);
+    const steps = inBinary(name, statement);
+    // A long text pins its client until it is closed.
+    const isClosed = statement.sql.length > HEAD_BYTES / 2 || this.#random.chance(0.2);
+    return isClosed ? [...steps, close(name)] : steps;
   }
 
   #draw(client: number): Draw {
@@ -198,7 +223,7 @@ class Author {
     const capabilities = CAPABILITIES.filter((name) =>
       isOwn || OF_THE_CLIENT.includes(name) ? random.chance(0.5) : this.#usual.includes(name),
     );
-    const name = `n${++this.#names}`;
+    const name = `n${this.#program}_${++this.#names}`;
     const hasTag = capabilities.includes('queryAttributes') && random.chance(0.5);
     return {
       own,
@@ -206,7 +231,12 @@ class Author {
       name,
       n: 1 + random.below(99),
       driver: { capabilities, tag: hasTag ? name : undefined },
-      login: { ...random.pick(ACCOUNTS), database: own, collation: random.pick(COLLATIONS) },
+      login: {
+        ...(random.chance(0.3) ? random.pick(ACCOUNTS) : this.#account),
+        database: own,
+        collation: random.pick(COLLATIONS),
+      },
+      random,
       pick: (...choices) => random.pick(choices),
     };
   }

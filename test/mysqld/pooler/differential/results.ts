@@ -1,10 +1,10 @@
 /** Scenes of what a statement leaves for the next: ids, counts and warnings. Also the commands that are no statement. */
+import { statement } from './diagnostics.ts';
 import { COUNT, FAILS, IDS, INSERT, type Line, ROWS, type Scene, SESSION, scenes, ways } from './scene.ts';
 import { TLS_ONLY } from './schema.ts';
 import {
   changeUser,
   connect,
-  diagnostic,
   fieldList,
   initDb,
   PING,
@@ -14,27 +14,39 @@ import {
   timedOut,
   withoutText,
 } from './steps.ts';
+import { FULL_PACKET_BYTES } from './wire.ts';
 
 const WARNS = 'SELECT 1 / 0, CAST(s AS SIGNED) FROM t ORDER BY id LIMIT 2';
 const UPDATE = 'UPDATE t SET v = 2 ORDER BY id LIMIT 3';
 const WARNINGS = query('SHOW WARNINGS');
 
 const READS: Readonly<Record<string, Scene['lines']>> = {
-  'ROW_COUNT()': ({ pick }) => [pick(INSERT, UPDATE, ROWS, FAILS), diagnostic('SELECT ROW_COUNT()')],
-  'ROW_COUNT() in a write': () => [UPDATE, diagnostic('INSERT INTO t (v) VALUES (row_count ( ))'), ROWS],
+  'ROW_COUNT()': ({ pick }) => [
+    pick(INSERT, UPDATE, ROWS, FAILS),
+    statement('SELECT ROW_COUNT()', 'row-count'),
+  ],
+  'ROW_COUNT() in a write': () => [
+    UPDATE,
+    statement('INSERT INTO t (v) VALUES (row_count ( ))', 'row-count'),
+    ROWS,
+  ],
   'ROW_COUNT() beside the ids': () => [
     INSERT,
-    diagnostic('SELECT @@last_insert_id, @@identity, ROW_COUNT()'),
+    statement('SELECT @@last_insert_id, @@identity, ROW_COUNT()', 'row-count'),
   ],
-  'FOUND_ROWS()': () => [ROWS, diagnostic('SELECT FOUND_ROWS()')],
-  'FOUND_ROWS() after a write': () => [ROWS, INSERT, diagnostic('SELECT /*!80000 FOUND_ROWS() */')],
+  'FOUND_ROWS()': () => [ROWS, statement('SELECT FOUND_ROWS()', 'found-rows')],
+  'FOUND_ROWS() after a write': () => [
+    ROWS,
+    INSERT,
+    statement('SELECT /*!80000 FOUND_ROWS() */', 'found-rows'),
+  ],
   'the counts of warnings': ({ pick }) => [
     pick(WARNS, FAILS),
-    diagnostic(pick('SELECT @@warning_count', 'SELECT @@session.error_count')),
+    statement(pick('SELECT @@warning_count', 'SELECT @@session.error_count'), 'warnings'),
   ],
   'SHOW COUNT(*)': ({ pick }) => [
     pick(WARNS, FAILS),
-    diagnostic(`SHOW COUNT(*) ${pick('WARNINGS', 'ERRORS')}`),
+    statement(`SHOW COUNT(*) ${pick('WARNINGS', 'ERRORS')}`, 'warnings'),
   ],
 };
 
@@ -84,8 +96,8 @@ const SHARED = scenes(
         WARNINGS,
         pick<Line>(
           query('show warnings;'),
-          diagnostic('SHOW ERRORS'),
-          diagnostic('SHOW WARNINGS LIMIT 1, 1'),
+          statement('SHOW ERRORS', 'warnings'),
+          statement('SHOW WARNINGS LIMIT 1, 1', 'warnings'),
         ),
       ],
     ),
@@ -122,12 +134,25 @@ const SHARED = scenes(
 
 const CALCULATED = [
   'SELECT SQL_CALC_FOUND_ROWS id FROM t ORDER BY id LIMIT 1',
-  diagnostic('SELECT FOUND_ROWS()'),
+  statement('SELECT FOUND_ROWS()', 'found-rows'),
 ];
-const CONDITION = [WARNS, diagnostic('GET DIAGNOSTICS @a = NUMBER, @b = ROW_COUNT'), 'SELECT @a, @b'];
+const CONDITION = [
+  WARNS,
+  statement('GET DIAGNOSTICS @a = NUMBER, @b = ROW_COUNT', 'warnings', 'row-count'),
+  'SELECT @a, @b',
+];
 
 export const RESULT_SCENES: readonly Scene[] = [
   ...SHARED,
+  ...scenes(
+    { isSlow: true },
+    {
+      'a query and a row of about 16 MB': ({ pick }) => [
+        query(`SELECT '${'x'.repeat(FULL_PACKET_BYTES + pick(-15, -4, 1))}' AS a`),
+        statement('SELECT FOUND_ROWS()', 'found-rows'),
+      ],
+    },
+  ),
   ...scenes(
     { isUninterrupted: true },
     ways('at once:', READS, () => []),

@@ -2,7 +2,7 @@
  * A scene is what one client does with one kind of session state. The other clients' steps come between its own.
  *
  * No scene has the known silent differences:
- * - a routine that begins by reading its caller's ROW_COUNT(), FOUND_ROWS() or warnings
+ * - a routine or view that begins by reading its caller's ROW_COUNT(), FOUND_ROWS() or warnings
  * - the affected rows of a CALL whose procedure runs no statement, which are its caller's ROW_COUNT()
  * - CONNECTION_ID() inside a routine
  * - the ids of the greeting and of prepared statements
@@ -10,9 +10,11 @@
  * - the values of the session_track_* variables, and what the trackers announce beyond a direct connection's
  * - the flag NO_BACKSLASH_ESCAPES after a routine has set sql_mode: the server restores the mode but not the flag
  * - the name of the former account's role, which some versions keep after COM_CHANGE_USER
+ * - the optimizer traces and the resource group, which the server keeps after a client's own COM_CHANGE_USER
  * - the text of the error for an account with REQUIRE SSL
  * - client certificates and accounts for one host, as the server sees the pooler
  */
+import type { Random } from '../../../support/random.ts';
 import type { Driver, Login } from './client.ts';
 import type { Sql, Step } from './steps.ts';
 
@@ -21,13 +23,14 @@ export interface Draw {
   /** The client's databases. It is in `own` between scenes. */
   readonly own: string;
   readonly spare: string;
-  /** No other scene of the program has it. */
+  /** No other scene of the run has it. */
   readonly name: string;
   /** From 1 to 99. */
   readonly n: number;
   /** New ones, for a further login. */
   readonly driver: Driver;
   readonly login: Login;
+  readonly random: Random;
   readonly pick: <T>(...choices: readonly T[]) => T;
 }
 
@@ -45,6 +48,10 @@ export interface Scene {
   readonly isAlone?: boolean;
   /** Neither a handover nor another client comes between its steps, so the pooler may refuse none. */
   readonly isUninterrupted?: boolean;
+  /** Its SQL differs each time, so a long run draws it more often. Only some of its steps are interrupted. */
+  readonly isGenerated?: boolean;
+  /** It takes about a second, so a long run draws it only once in each protocol. */
+  readonly isSlow?: boolean;
 }
 
 export const scenes = (

@@ -1,11 +1,15 @@
 /** The accounts, tables and routines of both servers. Each client writes to databases of its own, so that none waits for another. */
 import type { PooledServer } from '../../support/pooler.ts';
 
+export const POOL_SIZE = 2;
 export const CLIENTS = [0, 1, 2, 3] as const;
 export const ACCOUNTS = [
   { user: 'alice', password: 'first secret' },
   { user: 'bob', password: 'zweites Paßwort that is longer than a nonce' },
+  { user: 'Alice', password: 'first secret' },
 ] as const;
+/** This account has no privilege on any table. */
+export const STRANGER = { user: 'dave', password: 'fourth secret' } as const;
 export const TLS_ONLY = { user: 'carol', password: 'third secret' } as const;
 
 /** Both have a table `t`, with different columns. */
@@ -50,6 +54,9 @@ const PROCEDURES = [
   'p_out (OUT a INT) BEGIN DO 0; SET a = 5; END',
   'p_inout (INOUT a INT, OUT b TEXT) SELECT a + 1, @@time_zone INTO a, b',
   'p_results () BEGIN SELECT 1; SELECT 1 / 0, LAST_INSERT_ID(); END',
+  'p_finds_rows () SELECT SQL_CALC_FOUND_ROWS 1 AS a UNION SELECT 2 UNION SELECT 3 LIMIT 1',
+  "p_trace () SQL SECURITY INVOKER SET optimizer_trace = 'enabled=on'",
+  'p_resource_group () SET RESOURCE GROUP slow',
   'p_begin () START TRANSACTION',
   "p_begin_then_fail () BEGIN START TRANSACTION; SIGNAL SQLSTATE '45000'; END",
   'p_savepoint () SAVEPOINT a',
@@ -78,16 +85,23 @@ export async function createSchema(server: PooledServer): Promise<void> {
       `CREATE FUNCTION f_${name} (x VARCHAR(64)) RETURNS INT BEGIN ${body}; RETURN 1; END`,
     ]),
     ...PROCEDURES.map((procedure) => `CREATE PROCEDURE ${procedure}`),
+    'CREATE VIEW row_count AS SELECT 1 row_count, 2 found_rows, 3 warning_count, 4 diagnostics',
+    'CREATE FUNCTION lib.found_rows () RETURNS INT RETURN 7',
+    ...CLIENTS.map((client) => `CREATE TABLE ${databasesOf(client)[0]}.found_rows (id INT)`),
+    'CREATE RESOURCE GROUP slow TYPE = USER',
+    `CREATE FUNCTION f_resource_group () RETURNS TEXT RETURN
+      (SELECT RESOURCE_GROUP FROM performance_schema.threads WHERE THREAD_ID = PS_CURRENT_THREAD_ID())`,
     'CREATE ROLE extra, usual',
     'GRANT SELECT ON guarded.* TO extra',
   );
   const grants = [
     ...[...DATABASES, 'lib'].map((name) => `ALL ON ${name}.*`),
     'ALL ON `spare%_2`.*',
-    'RELOAD, BACKUP_ADMIN, SESSION_VARIABLES_ADMIN ON *.*',
+    'RELOAD, BACKUP_ADMIN, RESOURCE_GROUP_USER, SESSION_VARIABLES_ADMIN ON *.*',
     'extra, usual',
   ];
   for (const { user, password } of [...ACCOUNTS, TLS_ONLY]) await server.account(user, password, grants);
+  await server.account(STRANGER.user, STRANGER.password, ['EXECUTE ON FUNCTION lib.f_resource_group']);
   await server.sql(
     `SET DEFAULT ROLE usual TO ${ACCOUNTS[1].user}`,
     `ALTER USER ${TLS_ONLY.user} REQUIRE SSL`,
@@ -96,6 +110,7 @@ export async function createSchema(server: PooledServer): Promise<void> {
 
 /** Before each program, so that it can run alone. */
 export const REFILL = [
+  ...CLIENTS.map((client) => `DROP PROCEDURE IF EXISTS ${databasesOf(client)[0]}.p`),
   ...TABLES.map((name) => `TRUNCATE ${name}`),
   ...DATABASES.map((name) => `INSERT INTO ${name}.t (v, s) VALUES (1, '${name}'), (2, 'é'), (3, NULL)`),
 ];

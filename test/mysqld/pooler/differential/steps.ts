@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { eventually } from '../../../support/eventually.ts';
 import type { Answer } from './answer.ts';
 import { Client, COM, type Driver, type Execution, type Login } from './client.ts';
+import { type Effects, type Statement, statement } from './diagnostics.ts';
 import { int, terminated } from './wire.ts';
 
 /** One client of a program, on one side. */
@@ -11,21 +12,25 @@ export interface Seat {
   readonly isDirect: boolean;
   /** Root, always connected directly. */
   readonly root: Client;
+  /** Forces a handover of all idle clients. It does nothing on the direct side. */
+  readonly handOver: () => Promise<void>;
   client?: Client;
 }
 
 export type Outcome = Pick<Answer, 'lines' | 'tracked'>;
 
-export interface Step {
+export interface Step extends Partial<Effects> {
   readonly label: string;
   readonly run: (seat: Seat) => Promise<Outcome>;
-  /** Why the pooler may answer with error 1235 instead. */
-  readonly refusal?: Refusal | undefined;
+  /** True if root runs it, so its answer says nothing about the client's session. */
+  readonly isOfRoot?: boolean;
+  /** True if it executes a statement that was prepared without a database, which the pooler may refuse. */
+  readonly lacksDatabase?: boolean;
 }
-export type Refusal = 'diagnostics' | 'no-database';
 
 /** A statement for which the program chooses the protocol. */
-export type Sql = string | { readonly sql: string; readonly refusal: Refusal };
+export type Sql = string | Statement;
+export const declared = (sql: Sql): Statement => (typeof sql === 'string' ? statement(sql) : sql);
 
 const NOTHING: Outcome = { lines: [], tracked: [] };
 /** No server has given out this id. */
@@ -33,7 +38,7 @@ const UNKNOWN_STATEMENT = 0x7fff_fff0;
 const NOT_PREPARABLE = 'error 1295 ';
 
 const clientOf = (seat: Seat): Client => seat.client ?? assert.fail('the client has not connected');
-const step = (label: string, run: (client: Client, seat: Seat) => Promise<Outcome>): Step => ({
+export const step = (label: string, run: (client: Client, seat: Seat) => Promise<Outcome>): Step => ({
   label,
   run: (seat) => run(clientOf(seat), seat),
 });
@@ -45,9 +50,15 @@ async function withoutId(answer: Promise<Answer>): Promise<Outcome> {
   return { tracked, lines: lines.map((line) => line.replace(/^(error (?:1243|1421) .*)\(\d+\)/, '$1(id)')) };
 }
 
-/** Marks a statement that reads what the one before has left in the diagnostics area. */
-export const diagnostic = (sql: string): Sql => ({ sql, refusal: 'diagnostics' });
-export const refusable = (refusal: Refusal | undefined, of: Step): Step => ({ ...of, refusal });
+/** Fails on a syntax error, because the declared effects of generated SQL hold only if it runs. */
+export const wellFormed = (of: Step): Step => ({
+  ...of,
+  run: async (seat) => {
+    const outcome = await of.run(seat);
+    if (seat.isDirect) assert.doesNotMatch(`${outcome.lines.at(-1)}`, /^error 1064 /);
+    return outcome;
+  },
+});
 
 /** For a login that the pooler refuses in its own words. The error's number and SQL state still count. */
 export const withoutText = ({ label, run }: Step): Step => ({
@@ -58,8 +69,16 @@ export const withoutText = ({ label, run }: Step): Step => ({
   },
 });
 
-export const query = (sql: string): Step => step(sql, (client) => client.query(sql));
-export const asRoot = (sql: string): Step => ({ label: `root: ${sql}`, run: ({ root }) => root.query(sql) });
+export function query(text: Sql): Step {
+  const { sql, ...effects } = declared(text);
+  return { ...step(sql, (client) => client.query(sql)), ...effects };
+}
+
+export const asRoot = (sql: string): Step => ({
+  label: `root: ${sql}`,
+  isOfRoot: true,
+  run: ({ root }) => root.query(sql),
+});
 
 export const prepare = (name: string, sql: string): Step =>
   step(`prepare ${name}: ${sql}`, async (client) => {
@@ -78,7 +97,7 @@ export const close = (name: string): Step =>
   step(`close ${name}`, async (client) => client.send(COM.STMT_CLOSE, int(idOf(client, name), 4)));
 
 /** As a driver that prepares everything: it sends as text what the server cannot prepare. */
-export function inBinary(name: string, sql: string): Step[] {
+export function inBinary(name: string, { sql, ...effects }: Statement): Step[] {
   const [preparing, texts] = [prepare(name, sql), new WeakSet<Client>()];
   return [
     step(preparing.label, async (client, seat) => {
@@ -86,10 +105,13 @@ export function inBinary(name: string, sql: string): Step[] {
       if (outcome.lines[0]?.startsWith(NOT_PREPARABLE)) texts.add(client);
       return outcome;
     }),
-    step(`execute ${name}`, async (client, seat) => {
-      if (texts.has(client)) return client.query(sql);
-      return client.statements.has(name) ? execute(name).run(seat) : NOTHING;
-    }),
+    {
+      ...effects,
+      ...step(`execute ${name}`, async (client, seat) => {
+        if (texts.has(client)) return client.query(sql);
+        return client.statements.has(name) ? execute(name).run(seat) : NOTHING;
+      }),
+    },
   ];
 }
 

@@ -1,5 +1,6 @@
 /** The client's side of MySQL's packets. It shares no code with the pooler, so that a fault there cannot cancel out. */
 import assert from 'node:assert/strict';
+import { hash } from 'node:crypto';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
@@ -8,15 +9,20 @@ import { PAIR } from '../../../support/pair.ts';
 const HOST = '127.0.0.1';
 /** Longer than any wait that a program may cause, so that a hang fails with its program. */
 const SILENCE_MS = 60_000;
+/** A payload of this size or more continues in the next packet. */
+export const FULL_PACKET_BYTES = 0xff_ffff;
+const MAX_PRINTED_BYTES = 4_096;
 
 export class ConnectionLost extends Error {
   override readonly name = 'ConnectionLost';
 }
 
-/** Packets below 16 MB. */
 export class Wire {
   #socket: Socket;
-  #received = Buffer.alloc(0);
+  #received: Buffer = Buffer.alloc(0);
+  /** Chunks are joined only when a packet is complete, so that a large one is copied once. */
+  readonly #chunks: Buffer[] = [];
+  #unreadBytes = 0;
   #sequence = 0;
   #isClosed = false;
   #wake = (): void => undefined;
@@ -29,7 +35,8 @@ export class Wire {
     return socket
       .on('error', () => undefined)
       .on('data', (chunk: Buffer) => {
-        this.#received = Buffer.concat([this.#received, chunk]);
+        this.#chunks.push(chunk);
+        this.#unreadBytes += chunk.length;
         this.#wake();
       })
       .on('close', () => {
@@ -52,18 +59,37 @@ export class Wire {
 
   write(...parts: readonly Buffer[]): void {
     const payload = Buffer.concat(parts);
-    this.#socket.write(Buffer.concat([int(payload.length, 3), int(this.#sequence++ & 255, 1), payload]));
+    for (let at = 0; at <= payload.length; at += FULL_PACKET_BYTES) {
+      const part = payload.subarray(at, at + FULL_PACKET_BYTES);
+      this.#socket.write(Buffer.concat([int(part.length, 3), int(this.#sequence++ & 255, 1), part]));
+    }
+  }
+
+  /** Sends a command whose header announces one byte more than follows. */
+  unfinishedCommand(code: number, ...parts: readonly Buffer[]): Promise<unknown> {
+    const payload = Buffer.concat([int(code, 1), ...parts]);
+    return new Promise((resolve) =>
+      this.#socket.write(Buffer.concat([int(payload.length + 1, 4), payload]), resolve),
+    );
   }
 
   async read(): Promise<Buffer> {
-    while (this.#received.length < 4 || this.#received.length < 4 + this.#received.readUIntLE(0, 3)) {
+    if (this.#received.length < 4) await this.#receive(4);
+    const size = 4 + this.#received.readUIntLE(0, 3);
+    if (this.#received.length < size) await this.#receive(size);
+    const [sequence, payload] = [this.#received[3], this.#received.subarray(4, size)];
+    this.#received = this.#received.subarray(size);
+    this.#unreadBytes -= size;
+    if (sequence !== (this.#sequence++ & 255)) assert.fail(`a packet is out of order: ${printable(payload)}`);
+    return payload.length < FULL_PACKET_BYTES ? payload : Buffer.concat([payload, await this.read()]);
+  }
+
+  async #receive(bytes: number): Promise<void> {
+    while (this.#unreadBytes < bytes) {
       if (this.#isClosed) throw new ConnectionLost();
       await this.#arrival();
     }
-    const packet = this.#received.subarray(0, 4 + this.#received.readUIntLE(0, 3));
-    this.#received = this.#received.subarray(packet.length);
-    assert.equal(packet[3], this.#sequence++ & 255, `a packet is out of order: ${printable(packet)}`);
-    return packet.subarray(4);
+    this.#received = Buffer.concat([this.#received, ...this.#chunks.splice(0)]);
   }
 
   #arrival(): Promise<void> {
@@ -76,6 +102,11 @@ export class Wire {
   /** Waits until the other side has hung up. */
   async closed(): Promise<void> {
     while (!this.#isClosed) await this.#arrival();
+  }
+
+  /** Closes only the sending side. */
+  end(): void {
+    this.#socket.end();
   }
 
   destroy(): void {
@@ -98,11 +129,13 @@ export function sized(value: string | Buffer): Buffer {
   return Buffer.concat([...length, bytes]);
 }
 
-/** Loses nothing, so that equal text means equal bytes. */
+/** Equal text means equal bytes. A long packet is shown by its digest. */
 export const printable = (bytes: Buffer): string =>
-  bytes
-    .toString('latin1')
-    .replace(/[^ -$&-~]/g, (byte) => `%${byte.charCodeAt(0).toString(16).padStart(2, '0')}`);
+  bytes.length > MAX_PRINTED_BYTES
+    ? `${bytes.length} bytes with SHA-1 ${hash('sha1', bytes)}`
+    : bytes
+        .toString('latin1')
+        .replace(/[^ -$&-~]/g, (byte) => `%${byte.charCodeAt(0).toString(16).padStart(2, '0')}`);
 
 /** Reads the fields of a packet in turn. */
 export class Fields {
@@ -117,7 +150,7 @@ export class Fields {
   }
 
   bytes(count: number): Buffer {
-    assert.ok(count <= this.#rest.length, `a packet ends early: ${printable(this.#rest)}`);
+    if (count > this.#rest.length) assert.fail(`a packet ends early: ${printable(this.#rest)}`);
     const bytes = this.#rest.subarray(0, count);
     this.#rest = this.#rest.subarray(count);
     return bytes;

@@ -1,0 +1,66 @@
+/** Scenes of clients that go away without COM_QUIT. Their transactions and locks must end with them. */
+import { eventually } from '../../../support/eventually.ts';
+import type { Client } from './client.ts';
+import { type Draw, INSERT, type Line, ROWS, type Scene, scenes } from './scene.ts';
+import { asRoot, connect, type Seat, step } from './steps.ts';
+
+/** The client takes a lock and dies after `lastAct`. Root's wait for that lock ends with the session. */
+const dying = (
+  { name, driver, login, pick }: Draw,
+  lastAct: (client: Client, seat: Seat) => Promise<unknown>,
+): Line[] => [
+  `DO GET_LOCK('${name}', 30)`,
+  ...pick([], ['BEGIN']),
+  INSERT,
+  step('it dies', async (client, seat) => {
+    await lastAct(client, seat);
+    client.wire.destroy();
+    return seat.root.query(`SELECT GET_LOCK('${name}', 20), RELEASE_ALL_LOCKS()`);
+  }),
+  connect(driver, login),
+  ROWS,
+];
+
+async function waitForLock(client: Client, { root }: Seat): Promise<void> {
+  client.sendQuery("DO GET_LOCK('leader', 60)");
+  const waits = "SELECT 1 FROM information_schema.PROCESSLIST WHERE STATE = 'User lock'";
+  await eventually('it waits', 30, async () => (await root.query(waits)).lines.includes('row %011'));
+}
+
+export const DEATH_SCENES: readonly Scene[] = [
+  ...scenes(
+    { pinned: 'to-the-end' },
+    {
+      'a client that dies between statements': (draw) => dying(draw, async () => undefined),
+      'a client that dies in the middle of a query': (draw) => {
+        // The part that arrives is a valid statement, which must not run.
+        const sql = INSERT.padEnd(draw.pick(100, 50_000));
+        return dying(draw, (client) => client.sendUnfinishedQuery(sql));
+      },
+      'a client that dies in the middle of a result': (draw) =>
+        dying(draw, (client) => {
+          client.sendQuery("SELECT REPEAT('x', 200000) FROM t a, t b LIMIT 9");
+          return client.wire.read();
+        }),
+      'a client that closes its sending side': ({ driver, login }) => [
+        step(`${INSERT}, and it closes its sending side`, async (client) => {
+          const answer = client.sendQuery(INSERT);
+          client.wire.end();
+          await client.wire.closed();
+          return answer.results();
+        }),
+        connect(driver, login),
+        ROWS,
+      ],
+    },
+  ),
+  ...scenes(
+    { pinned: 'to-the-end', isAlone: true, isSlow: true },
+    {
+      'a client that dies in a wait for a lock': (draw) => [
+        asRoot("DO GET_LOCK('leader', 30)"),
+        ...dying(draw, waitForLock),
+      ],
+    },
+  ),
+];
