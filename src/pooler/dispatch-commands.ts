@@ -2,13 +2,14 @@
 import type { Client } from './client-connection.ts';
 import type { Clients } from './client-ids-and-kill.ts';
 import { tooManyLongStatements, unknownCommand } from './errors.ts';
-import { acquireLeaseForCommand, forwardCommand, Refused, respond, sendText } from './forward-command.ts';
+import { acquireLeaseForCommand, forwardCommand, forwardQuery, Refused } from './forward-command.ts';
 import { closeStatement, prepare, sendLongData, useStatement } from './prepared-statement-commands.ts';
-import { Reader } from './protocol/bytes.ts';
+import { packet, Reader } from './protocol/bytes.ts';
 import { SHAPES, sqlIn } from './protocol/commands.ts';
 import { CLIENT, COM } from './protocol/constants.ts';
 import { type CommandHead, readHead, relayRest } from './relay-packets.ts';
-import { traitsOf } from './session/classify-statement.ts';
+import { QueryReader } from './session/classify-statement.ts';
+import { answerFrom } from './session/saved-warnings.ts';
 
 /** The memory that the socket of a waiting client uses to buffer a long command, as measured with TLS. */
 const LONG_COMMAND_BYTES = 400 * 1024;
@@ -63,23 +64,23 @@ type Handler = (client: Client, head: CommandHead, clients: Clients) => Promise<
 const query: Handler = async (client, head, clients) => {
   const { session, credentials, wire } = client;
   const sql = sqlIn(head.payload, credentials.capabilities);
-  const first = traitsOf(sql, session.backslashEscapes);
-  if (first.kill && head.rest === 0) return clients.kill(client, head, first.kill);
-  if (first.isShowWarnings && head.rest === 0) {
-    await client.lease?.claim();
-    const { savedWarnings } = session.diagnostics;
-    if (savedWarnings) session.diagnostics.count = 0;
-    if (savedWarnings) return wire.write(savedWarnings);
-  }
-  const lease = await acquireLeaseForCommand(client, first);
-  const traits = await sendText(client, lease, head, sql, first);
-  session.ran(traits, await respond(client, lease, head));
+  const reader = new QueryReader(session.dialect).read(sql, head.rest === 0);
+  const { kill, showWarnings } = reader.traits;
+  if (kill) return clients.kill(client, head, kill);
+  if (showWarnings) await client.lease?.claim();
+  const { diagnostics } = session;
+  if (!showWarnings || !diagnostics.savedWarnings) return forwardQuery(client, head, reader);
+  diagnostics.count = 0;
+  diagnostics.rowCount = -1;
+  const payloads = answerFrom(diagnostics.savedWarnings, showWarnings);
+  return wire.write(Buffer.concat(payloads.map((payload) => packet(wire.sequence++, payload))));
 };
 
 const ping: Handler = async (client, head) => {
   await client.lease?.claim();
   if (client.lease) return forwardCommand(client, client.lease, head, head.payload);
   await relayRest(head, client.wire);
+  client.session.diagnostics.rowCount = 0;
   return client.sendOk(client.session.diagnostics.count);
 };
 

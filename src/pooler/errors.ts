@@ -89,7 +89,7 @@ const DIAGNOSTICS: Readonly<Record<Diagnostic, string>> = {
 
 export const diagnosticsLost = (what: Diagnostic): SqlError =>
   notSupported(
-    `${DIAGNOSTICS[what]} of the previous statement cannot be read, as the session was idle meanwhile. Send both in one transaction or one query`,
+    `${DIAGNOSTICS[what]} of the previous statement cannot be read, as the pool has asked for the server connection since. Send both in one transaction or one query`,
   );
 
 /**

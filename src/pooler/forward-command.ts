@@ -10,9 +10,10 @@ import { COM } from './protocol/constants.ts';
 import { SqlError } from './protocol/ok-error-and-row-packets.ts';
 import { type Listener, ResponseStreamParser } from './protocol/response-stream-parser.ts';
 import { type CommandHead, relayCommand, relayResponse } from './relay-packets.ts';
-import { type Traits, traitsAfterChunk } from './session/classify-statement.ts';
+import { clearWarnings, restoreDiagnostics } from './save-and-restore-diagnostics.ts';
+import { readCollation } from './save-and-restore-session.ts';
+import type { Diagnostic, QueryReader, Traits } from './session/classify-statement.ts';
 import type { Session } from './session/session.ts';
-import { LiteralStripper } from './session/strip-literals-from-streamed-sql.ts';
 
 /**
  * The pooler has refused a command without running it. The client gets `error`, and its session continues.
@@ -41,46 +42,54 @@ const WAIT_ERRORS: readonly number[] = [
 /**
  * Gets a server connection for a command. `traits` describes the command's SQL statement, if it has one.
  * Throws Refused if the wait fails, or if the statement reads a value that the pooler has overwritten, such
- * as ROW_COUNT().
+ * as ROW_COUNT(). `runs` is false if the statement is only being prepared.
  */
-export async function acquireLeaseForCommand(client: Client, traits: Traits | undefined): Promise<Lease> {
+export async function acquireLeaseForCommand(
+  client: Client,
+  traits: Traits | undefined,
+  runs = true,
+): Promise<Lease> {
   const reads = traits !== undefined && traits.reads.length > 0;
-  if (reads) await client.lease?.claim();
-  const gone = reads && client.session.diagnostics.lostFor(traits);
-  if (gone) throw new Refused(diagnosticsLost(gone));
   try {
     if (traits?.kill) return await client.attach({ purpose: 'kill', mayYield: false });
-    return await client.attach({ purpose: traits?.isControl ? 'control' : 'any', mayYield: !reads });
+    const lease = await client.attach({ purpose: traits?.isControl ? 'control' : 'any', mayYield: !reads });
+    const { server, session } = lease;
+    if (runs && traits?.setsCollation && !reads && session.needsCollation)
+      await readCollation(server, session);
+    if (session.diagnostics.needsRestoring) await restoreDiagnostics(server, session);
+    const gone = runs && reads && session.diagnostics.lostFor(traits);
+    if (gone) throw new Refused(diagnosticsLost(gone));
+    return lease;
   } catch (error) {
     const hasWaited = error instanceof SqlError && WAIT_ERRORS.includes(error.errno) && !client.lease;
     throw hasWaited ? new Refused(error) : error;
   }
 }
 
+/** A byte that is a syntax error anywhere outside of quotes and comments, and that closes neither. */
+const INVALID_BYTE = 0x01;
+
 /**
- * Streams an SQL statement to the server, and returns its traits: the properties that matter for pooling,
- * such as whether it reads ROW_COUNT(). `start` is the SQL that has been read so far, and `first` has the
- * traits of that part.
+ * Forwards a COM_QUERY whose first part `reader` has read, and relays the response.
+ *
+ * A long query may turn out to read a lost diagnostic when the server already has its beginning, which cannot
+ * be taken back. From that token on, the server is sent invalid bytes, so that it rejects the statement
+ * without running it. The client gets the refusal in place of the syntax error.
  */
-export async function sendText(
-  { session, wire }: Client,
-  { server }: Lease,
-  head: CommandHead,
-  start: string,
-  first: Traits,
-): Promise<Traits> {
-  let traits = first;
-  const long = head.rest > 0 ? new LiteralStripper(session.backslashEscapes ?? true) : undefined;
-  long?.codeIn(start);
-  await relayCommand(head, head.payload, wire, server.wire, (piece) => {
-    traits = traitsAfterChunk(traits, long?.codeIn(piece.toString('latin1')) ?? '');
-    const gone = session.diagnostics.lostFor(traits);
-    // This error ends the session. The server already has part of the statement, and discards it when the
-    // connection closes.
-    if (gone) throw diagnosticsLost(gone);
+export async function forwardQuery(client: Client, head: CommandHead, reader: QueryReader): Promise<void> {
+  const lease = await acquireLeaseForCommand(client, reader.traits);
+  const { session, server } = lease;
+  let lost: Diagnostic | undefined;
+  await relayCommand(head, head.payload, client.wire, server.wire, (piece, isLast) => {
+    if (lost) return void piece.fill(INVALID_BYTE);
+    lost = session.diagnostics.lostFor(reader.read(piece.toString('latin1'), isLast).traits);
+    if (lost) piece.fill(INVALID_BYTE, reader.readAt[lost]);
   });
-  session.begins(traits);
-  return traits;
+  session.begins(reader.traits);
+  const listener = lost ? listening(session, { syntaxError: diagnosticsLost(lost) }) : session;
+  const response = await respond(client, lease, head, listener);
+  if (lost && response.results === 0) await clearWarnings(server, session);
+  else session.ran(reader.traits, response);
 }
 
 export async function respond(
@@ -104,10 +113,10 @@ export async function respond(
  */
 const REPEAT_COUNT: readonly number[] = [COM.PING, COM.INIT_DB, COM.SET_OPTION];
 
-const withOwnCount = (session: Session): Listener => ({
+const listening = (session: Session, replacements: Listener): Listener => ({
   ended: (ending) => session.ended(ending),
   shown: (ok) => session.shown(ok),
-  warnings: session.diagnostics.count,
+  ...replacements,
 });
 
 /**
@@ -123,7 +132,9 @@ export async function forwardCommand(
 ): Promise<ResponseStreamParser> {
   if (traits) client.session.begins(traits);
   await relayCommand(head, payload, client.wire, lease.server.wire);
-  const listener = REPEAT_COUNT.includes(payload[0] ?? 0) ? withOwnCount(client.session) : client.session;
+  const listener = REPEAT_COUNT.includes(payload[0] ?? 0)
+    ? listening(client.session, { warnings: client.session.diagnostics.count })
+    : client.session;
   const response = await respond(client, lease, head, listener);
   client.session.ran(traits, response);
   return response;

@@ -5,13 +5,14 @@
 import type { Client } from './client-connection.ts';
 import type { Lease } from './connection-lease.ts';
 import { notSupported, tooManyStatements } from './errors.ts';
-import { acquireLeaseForCommand, forwardCommand, Refused, respond, sendText } from './forward-command.ts';
+import { acquireLeaseForCommand, forwardCommand, Refused, respond } from './forward-command.ts';
 import { int, packet, Reader } from './protocol/bytes.ts';
 import { COM, FULL_PACKET_BYTES } from './protocol/constants.ts';
 import type { SqlError } from './protocol/ok-error-and-row-packets.ts';
 import { type CommandHead, relayCommand, relayRest } from './relay-packets.ts';
-import { prepareAgain, refreshContext } from './save-and-restore-session.ts';
-import { traitsOf } from './session/classify-statement.ts';
+import { clearWarnings, restoreDiagnostics, runSavingWarnings } from './save-and-restore-diagnostics.ts';
+import { prepareAgain } from './save-and-restore-session.ts';
+import { QueryReader } from './session/classify-statement.ts';
 import { type Statement, withRecordedTypes } from './session/prepared-statements.ts';
 
 const idIn = ({ payload }: CommandHead): number => new Reader(payload, 1).int(4);
@@ -20,16 +21,18 @@ export async function prepare(client: Client, head: CommandHead): Promise<void> 
   const { session } = client;
   if (session.statements.isFull) throw new Refused(tooManyStatements());
   const sql = head.payload.toString('latin1', 1);
-  const first = traitsOf(sql, session.backslashEscapes);
-  const lease = await acquireLeaseForCommand(client, first);
-  if (session.isContextStale) await refreshContext(lease.server, session);
-  const traits = await sendText(client, lease, head, sql, first);
+  const reader = new QueryReader(session.dialect).read(sql, head.rest === 0);
+  const lease = await acquireLeaseForCommand(client, reader.traits, false);
+  await relayCommand(head, head.payload, client.wire, lease.server.wire, (piece, isLast) =>
+    reader.read(piece.toString('latin1'), isLast),
+  );
+  const { traits } = reader;
   const text = { sql: head.rest > 0 ? undefined : sql, traits };
   const response = await respond(client, lease, head, {
     prepared: (id, parameters) => session.statements.add(text, session.context, id, parameters),
   });
   session.ran(undefined, response);
-  session.diagnostics.prepared(response, traits);
+  session.diagnostics.replacedWarnings(response.error !== undefined || response.warnings > 0);
 }
 
 /**
@@ -43,21 +46,29 @@ export async function useStatement(client: Client, head: CommandHead): Promise<v
   if (!statement) return useUnknown(client, head);
   const traits = code === COM.EXECUTE ? statement.text.traits : undefined;
   const binding = traits && statements.recordTypes(statement, head.payload, client.credentials.capabilities);
-  // An error from the pooler normally fails only this command. It ends the session if the server holds long
-  // data or a cursor for the statement: the server never sees the command and keeps them, while the client
-  // would assume that they were discarded.
-  const refuse = (error: SqlError): Error => (statements.isTied(statement) ? error : new Refused(error));
-  const lease = await acquireLeaseForCommand(client, traits).catch((error: unknown) => {
-    throw error instanceof Refused ? refuse(error.error) : error;
-  });
-  const error = await putServerId(head, lease, statement);
-  if (error) client.session.failedToPrepare(statement, error);
-  if (error) throw refuse(error);
-  const payload = withRecordedTypes(statement, head.payload, binding);
-  if (payload !== head.payload && payload.length + head.rest >= FULL_PACKET_BYTES)
-    throw refuse(notSupported('an execution of over 16 MB must send the types of its parameters'));
-  if (binding) statement.hasSentTypes = true;
-  statements.recordResponse(statement, code, await forwardCommand(client, lease, head, payload, traits));
+  try {
+    const lease = await acquireLeaseForCommand(client, traits);
+    const error = await putServerId(head, lease, statement);
+    if (error) client.session.failedToPrepare(statement, error);
+    if (error) throw new Refused(error);
+    const payload = withRecordedTypes(statement, head.payload, binding);
+    if (payload !== head.payload && payload.length + head.rest >= FULL_PACKET_BYTES)
+      throw new Refused(notSupported('an execution of over 16 MB must send the types of its parameters'));
+    if (binding) statement.hasSentTypes = true;
+    statements.recordResponse(statement, code, await forwardCommand(client, lease, head, payload, traits));
+  } catch (error) {
+    if (error instanceof Refused && client.lease) await resetRefused(client.lease, statement);
+    throw error;
+  }
+}
+
+/** Discards a statement's long data and cursor on the server, as the execution that was refused would have. */
+async function resetRefused({ server, session }: Lease, statement: Statement): Promise<void> {
+  if (statement.serverId === undefined || !session.statements.isTied(statement)) return;
+  const reset = Buffer.concat([int(1, COM.RESET_STATEMENT), int(4, statement.serverId)]);
+  const [reply] = await server.run([reset], { ended: (ending) => session.ended(ending) });
+  session.diagnostics.serverRowCount = undefined;
+  if (reply) session.statements.recordResponse(statement, COM.RESET_STATEMENT, reply.response);
 }
 
 /**
@@ -79,7 +90,7 @@ export async function sendLongData(client: Client, head: CommandHead): Promise<v
   const { statements } = client.session;
   const statement = statements.get(idIn(head));
   if (!statement) return relayRest(head, client.wire);
-  const lease = await client.attach({ purpose: 'any', mayYield: true });
+  const lease = await client.attach({ purpose: 'any', mayYield: statement.text.traits.reads.length === 0 });
   const error = await putServerId(head, lease, statement);
   if (error) throw error;
   statements.tie(statement, 'long-data', true);
@@ -105,7 +116,16 @@ async function putServerId(
   { server, session }: Lease,
   statement: Statement,
 ): Promise<SqlError | undefined> {
-  const error = statement.serverId === undefined ? await prepareAgain(server, session, statement) : undefined;
+  if (statement.serverId === undefined) {
+    // Preparing replaces the warnings. Of the commands that use a statement, only an execution does so too.
+    const keepsWarnings = payload[0] !== COM.EXECUTE;
+    if (keepsWarnings && session.diagnostics.needsSaving)
+      await runSavingWarnings(server, session, [], { ended: (ending) => session.ended(ending) });
+    const error = await prepareAgain(server, session, statement);
+    if (error) return error;
+    if (payload[0] === COM.RESET_STATEMENT) await clearWarnings(server, session);
+    if (session.diagnostics.needsRestoring) await restoreDiagnostics(server, session);
+  }
   payload.writeUInt32LE(statement.serverId ?? 0, 1);
-  return error;
+  return undefined;
 }

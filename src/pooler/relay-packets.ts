@@ -4,7 +4,7 @@
  */
 
 import { Closed, HEAD_BYTES, type PacketSocket } from './packet-socket.ts';
-import { packet } from './protocol/bytes.ts';
+import { EMPTY, packet } from './protocol/bytes.ts';
 import { FULL_PACKET_BYTES, HEADER_BYTES } from './protocol/constants.ts';
 import type { ResponseStreamParser } from './protocol/response-stream-parser.ts';
 
@@ -21,6 +21,9 @@ export interface CommandHead {
  */
 const SERVER_READS_WITHIN_MS = Number.POSITIVE_INFINITY;
 
+/** Receives a chunk of a command before it is sent, and may overwrite it. The last chunk may be empty. */
+type Inspect = (piece: Buffer, isLast: boolean) => void;
+
 export async function readHead(client: PacketSocket): Promise<CommandHead> {
   while (client.unread.length < HEADER_BYTES) await client.more();
   const length = client.unread.readUIntLE(0, 3);
@@ -32,14 +35,14 @@ export async function readHead(client: PacketSocket): Promise<CommandHead> {
 
 /**
  * Sends a command to the server, with `payload` replacing the part that has already been read. `inspect` is
- * called with each further chunk before it is sent, and may throw.
+ * called with each further chunk.
  */
 export async function relayCommand(
   head: CommandHead,
   payload: Buffer,
   client: PacketSocket,
   server: PacketSocket,
-  inspect?: (piece: Buffer) => void,
+  inspect?: Inspect,
 ): Promise<void> {
   const first = packet(0, payload);
   first.writeUIntLE(payload.length + head.rest, 0, 3);
@@ -52,9 +55,9 @@ export async function relayRest(
   head: CommandHead,
   client: PacketSocket,
   server?: PacketSocket,
-  inspect?: (piece: Buffer) => void,
+  inspect?: Inspect,
 ): Promise<void> {
-  await relayBytes(head.rest, client, server, inspect);
+  await relayBytes(head.rest, head.payload.length + head.rest < FULL_PACKET_BYTES, client, server, inspect);
   for (let length = head.payload.length + head.rest; length === FULL_PACKET_BYTES; )
     length = await relayPacket(client, server, inspect);
 }
@@ -62,28 +65,30 @@ export async function relayRest(
 async function relayPacket(
   from: PacketSocket,
   to: PacketSocket | undefined,
-  inspect?: (piece: Buffer) => void,
+  inspect?: Inspect,
 ): Promise<number> {
   while (from.unread.length < HEADER_BYTES) await from.more();
   const header = from.take(HEADER_BYTES);
   from.sequence = (header[3] ?? 0) + 1;
   to?.write(header);
   const length = header.readUIntLE(0, 3);
-  await relayBytes(length, from, to, inspect);
+  await relayBytes(length, length < FULL_PACKET_BYTES, from, to, inspect);
   return length;
 }
 
 async function relayBytes(
   count: number,
+  isLastPacket: boolean,
   from: PacketSocket,
   to: PacketSocket | undefined,
-  inspect?: (piece: Buffer) => void,
+  inspect?: Inspect,
 ): Promise<void> {
+  if (count === 0) inspect?.(EMPTY, isLastPacket);
   for (let left = count; left > 0; ) {
     if (from.unread.length === 0) await from.more();
     const piece = from.take(left);
     left -= piece.length;
-    inspect?.(piece);
+    inspect?.(piece, isLastPacket && left === 0);
     to?.write(piece);
     // Ignore a failed write. A server that rejects the packet closes the connection, and its error is relayed
     // next.

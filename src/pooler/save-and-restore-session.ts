@@ -9,14 +9,17 @@ import { needsTls, notSupported } from './errors.ts';
 import { command } from './protocol/commands.ts';
 import { COM } from './protocol/constants.ts';
 import { lastCollationIn, type ResultEndPacket, type SqlError } from './protocol/ok-error-and-row-packets.ts';
+import { clearWarnings, restoreDiagnostics, runSavingWarnings } from './save-and-restore-diagnostics.ts';
 import type { Reply, ServerConnection } from './server-connection.ts';
 import type { Statement } from './session/prepared-statements.ts';
 import {
   assignments,
+  COLLATION,
   type Context,
   contextColumns,
   contextIn,
   differing,
+  literalOf,
   selectOf,
 } from './session/restorable-variables.ts';
 import type { Session } from './session/session.ts';
@@ -38,8 +41,7 @@ const AT_LOGIN = [
   '@@session_track_schema',
   "@@session_track_transaction_info<>'OFF'",
 ];
-const AT_PROBE = [ROLE, 'LAST_INSERT_ID()', IS_TRACKED];
-const MAX_WARNINGS_BYTES = 16 * 1024;
+const AT_PROBE = [ROLE, 'FOUND_ROWS()', 'LAST_INSERT_ID()', IS_TRACKED];
 
 const set = (server: ServerConnection, all: readonly string[]): Buffer =>
   server.query(`SET SESSION ${all.join(',')}`);
@@ -47,6 +49,11 @@ const select = (server: ServerConnection, own: readonly string[], { carried }: S
   server.query(selectOf([...own, ...contextColumns(carried)]));
 const firstError = (replies: readonly Reply[]) =>
   replies.find(({ response }) => response.error)?.response.error;
+
+function versionOf({ greeting }: ServerConnection): number {
+  const [major = 0, minor = 0, patch = 0] = greeting?.version.match(/\d+/g)?.map(Number) ?? [];
+  return major * 10_000 + minor * 100 + patch;
+}
 
 function contextOf(
   reply: Reply | undefined,
@@ -90,6 +97,7 @@ export async function startSessionTracking(
   // effects would be missing on a reused one.
   if (hasInitConnect === '1') session.lastingPin = 'init-connect';
   session.context = context ?? session.context;
+  session.serverVersion = versionOf(server);
   session.role = role ?? '';
   session.transaction.status = replies.at(-1)?.response.status ?? 0;
   session.tracking = {
@@ -106,86 +114,67 @@ export async function startSessionTracking(
  */
 export async function probe(server: ServerConnection, session: Session): Promise<PinReason | undefined> {
   const { transaction, diagnostics } = session;
-  diagnostics.lose('row-count');
   if (transaction.needsPing) {
     const [ping] = await server.run([command(COM.PING)], { ended: (ending) => session.ended(ending) });
+    diagnostics.serverRowCount = 0;
     diagnostics.count ??= ping?.response.warnings;
   }
   const known = session.lastingPin ?? transaction.hold;
   if (known) return known;
 
-  const saves = diagnostics.needsSaving ? [server.query('SHOW WARNINGS')] : [];
   const { carried } = session;
-  diagnostics.lose('found-rows', 'warnings');
-  const replies = await server.run(
-    [...saves, server.query(`CALL ${PROBE}()`), select(server, forVersion(server, AT_PROBE), session)],
-    {
-      ended: (ending) => session.ended(withoutProbesOwn(ending)),
-      // Strip the tracker data, because the saved response to SHOW WARNINGS may later go to the client
-      // verbatim.
-      shown: (ok) => ({ ...ok, changes: [] }),
-    },
+  // The SELECT comes first, so that it reads the client's FOUND_ROWS().
+  const replies = await runSavingWarnings(
+    server,
+    session,
+    [select(server, forVersion(server, AT_PROBE), session), server.query(`CALL ${PROBE}()`)],
+    { ended: (ending) => session.ended(without('binlog_format', ending)) },
   );
-  if (saves.length > 0) diagnostics.savedWarnings = saved(replies.shift());
+  diagnostics.readFoundRows(Number(replies[0]?.rows[0]?.[1]));
   // If the responses have revealed that the client changed another variable, the SELECT above did not include
   // it, so read the variables again.
   if (session.carried !== carried)
-    replies.splice(1, 1, ...(await server.run([select(server, AT_PROBE, session)])));
-  await clearWarnings(server, replies);
+    replies.splice(0, 1, ...(await server.run([select(server, AT_PROBE, session)])));
   return firstError(replies)
     ? 'no-probe'
     : (session.lastingPin ?? transaction.hold ?? verdict(session, replies));
 }
 
-const withoutProbesOwn = (ending: ResultEndPacket): ResultEndPacket =>
+/** Removes the tracker's report of a variable that the pooler has set to its own value. */
+const without = (variable: string, ending: ResultEndPacket): ResultEndPacket =>
   ending.changes
-    ? { ...ending, changes: ending.changes.filter(({ subject }) => subject !== 'binlog_format') }
+    ? { ...ending, changes: ending.changes.filter(({ subject }) => subject !== variable) }
     : ending;
 
-function saved(reply: Reply | undefined): Buffer | undefined {
-  const bytes = Buffer.concat(reply?.bytes ?? []);
-  return reply && !reply.response.error && bytes.length <= MAX_WARNINGS_BYTES ? bytes : undefined;
-}
-
-function verdict(session: Session, [called, selected]: readonly Reply[]): PinReason | undefined {
+function verdict(session: Session, [selected, called]: readonly Reply[]): PinReason | undefined {
   const [found] = called?.rows[0] ?? [];
   if (found !== '') return found && Object.hasOwn(PIN_REASONS, found) ? (found as PinReason) : 'no-probe';
-  const [role, lastInsertId, isTracked] = selected?.rows[0] ?? [];
+  const [role, , lastInsertId, isTracked] = selected?.rows[0] ?? [];
   const context = contextOf(selected, AT_PROBE.length, session.carried);
   if (isTracked !== '1' || !context || !lastInsertId) return 'system-variable';
   if (role !== session.role) return 'role';
   session.lastInsertId = lastInsertId;
   session.readContext(context);
-  const needsNoDatabase = session.statements.all().some((one) => one.context.database === '');
-  return needsNoDatabase && context.database !== '' ? 'prepared-statement' : undefined;
+  const canMove = session.statements.all().every((one) => canSwitch(context, one.context));
+  return canMove ? undefined : 'prepared-statement';
 }
 
-/**
- * Clears any warnings or errors that the pooler's own statements have left, so that the client does not see
- * them.
- */
-async function clearWarnings(
-  server: ServerConnection,
-  replies: readonly Reply[],
-  mayHaveMore = false,
-): Promise<void> {
-  const last = replies.at(-1)?.response;
-  if (mayHaveMore || last?.error || last?.warnings) await server.run([server.query('DO 0')]);
-}
+/** False if a collation is unknown, or if the switch would deselect the database, which no command does. */
+const canSwitch = (from: Context, to: Context): boolean =>
+  to.collation.literal !== undefined && (to.database !== '' || from.database === '');
 
 /**
- * Rereads the session's current database and system variables. This is needed before preparing a statement if
- * a session tracker has reported a change.
+ * Makes the tracker report collation_connection, by setting it to itself. That overwrites the row count and
+ * the warnings, so call it only before a command that does so too.
  */
-export async function refreshContext(server: ServerConnection, session: Session): Promise<void> {
-  session.diagnostics.lose('row-count', 'found-rows');
-  const { carried } = session;
-  const [reply] = await server.run([select(server, [], session)], {
-    ended: (ending) => session.ended(ending),
+export async function readCollation(server: ServerConnection, session: Session): Promise<void> {
+  await runSavingWarnings(server, session, [set(server, [`${COLLATION}=@@${COLLATION}`])], {
+    ended(ending) {
+      session.ended(without(COLLATION, ending));
+      const reported = ending.changes?.find(({ subject }) => subject === COLLATION);
+      session.context.collation.literal ??= literalOf(reported?.value);
+    },
   });
-  const context = contextOf(reply, 0, carried);
-  if (context && carried === session.carried) session.readContext(context);
-  else session.lastingPin ??= 'system-variable';
 }
 
 /**
@@ -200,22 +189,23 @@ const use = (server: ServerConnection, database: string): Buffer[] => [
 ];
 
 /**
- * Restores a session's database, variables and LAST_INSERT_ID() on a connection that has just logged in. If
- * the database has an ASCII name, the login must already have selected it.
+ * Restores a session's database, variables, LAST_INSERT_ID() and diagnostics on a connection that has just
+ * logged in. If the database has an ASCII name, the login must already have selected it.
  */
 export async function restore(server: ServerConnection, session: Session): Promise<void> {
   const { context, statements, lastInsertId } = session;
-  const replies = await server.run([
+  session.serverVersion = versionOf(server);
+  const replies = await restoreDiagnostics(server, session, [
     ...(isPrintableAscii(context.database) ? [] : use(server, context.database)),
     set(server, [TRACK, ...assignments(context), `last_insert_id=${lastInsertId}`]),
   ]);
   const error = firstError(replies);
   if (error) throw error;
-  // Prepare the statements that read diagnostics now. Preparing them at first use would clear the warnings
-  // that they are meant to read.
-  const early = [...statements.all().filter((one) => one.text.traits.reads.length > 0)];
+  // Prepare the statements that read ROW_COUNT() now. At their first use, a switch to their original database
+  // or variables would overwrite the value that they are meant to read.
+  const early = [...statements.all().filter((one) => one.text.traits.reads.includes('row-count'))];
   for (const one of early) await prepareAgain(server, session, one);
-  await clearWarnings(server, replies, early.length > 0);
+  if (early.length > 0) await clearWarnings(server, session);
 }
 
 /**
@@ -227,10 +217,10 @@ export async function prepareAgain(
   session: Session,
   statement: Statement,
 ): Promise<SqlError | undefined> {
-  if (session.isContextStale) await refreshContext(server, session);
+  if (!session.context.collation.literal) await readCollation(server, session);
   const then = statement.context;
   const now = session.context;
-  if (session.isContextStale || (then.database !== now.database && !(then.database && now.database)))
+  if (!canSwitch(now, then) || !canSwitch(then, now))
     return notSupported(
       'the statement cannot be prepared again in its original database and settings. Prepare it anew',
     );
@@ -244,6 +234,7 @@ export async function prepareAgain(
     statement.serverId = id;
     return id;
   };
+  if (names.length > 0) session.diagnostics.serverRowCount = undefined;
   const there = names.length > 0 ? firstError(await server.run(enter(then))) : undefined;
   const error =
     there ?? firstError(await server.run([command(COM.PREPARE, statement.text.sql)], { prepared }));

@@ -44,7 +44,8 @@ export function endOfQuoted(text: string, from: number, quote: string, backslash
   return -1;
 }
 
-function isEscaped(text: string, from: number, at: number): boolean {
+/** True if an odd number of backslashes, none of them before `from`, precedes the index `at`. */
+export function isEscaped(text: string, from: number, at: number): boolean {
   let first = at;
   while (first > from && text[first - 1] === '\\') first -= 1;
   return (at - first) % 2 === 1;

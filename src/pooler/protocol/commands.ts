@@ -46,9 +46,9 @@ export function sqlIn(payload: Buffer, capabilities: number): string {
 
 /**
  * The size in bytes of each fixed-size type of the binary protocol, by type code. Values of other types begin
- * with their length.
+ * with their length. In a parameter, unlike in a row, that includes INT24 and YEAR.
  */
-const SIZES: Readonly<Record<number, number>> = { 1: 1, 2: 2, 3: 4, 4: 4, 5: 8, 6: 0, 8: 8, 9: 4, 13: 2 };
+const SIZES: Readonly<Record<number, number>> = { 1: 1, 2: 2, 3: 4, 4: 4, 5: 8, 6: 0, 8: 8 };
 
 function afterAttributes(payload: Buffer): number {
   const reader = new Reader(payload, 1);

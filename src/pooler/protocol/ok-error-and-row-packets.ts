@@ -51,6 +51,7 @@ export interface ResultEndPacket {
   readonly status: number;
   readonly warnings: number;
   readonly changes?: readonly SessionStateChange[];
+  readonly head?: Buffer;
 }
 
 export interface Ok extends ResultEndPacket {

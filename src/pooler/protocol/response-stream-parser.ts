@@ -21,6 +21,8 @@ import {
 export type ResponseKind = 'result' | 'rows' | 'prepared' | 'text';
 type Phase = ResponseKind | 'columns' | 'columns-end' | 'definitions' | 'done';
 
+const ER_PARSE_ERROR = 1064;
+
 export interface Listener {
   /** Called with the OK or EOF packet that ends each statement of the command. */
   ended?(ending: ResultEndPacket): void;
@@ -32,6 +34,8 @@ export interface Listener {
   prepared?(id: number, parameters: number): number;
   /** If set, this value replaces the warning count in the response. */
   readonly warnings?: number | undefined;
+  /** If set, this error replaces a syntax error in the response. */
+  readonly syntaxError?: SqlError;
   /** Called with each row. If this callback is set, rows are buffered whole instead of streamed. */
   row?(payload: Buffer): void;
 }
@@ -41,7 +45,11 @@ export class ResponseStreamParser {
   /** The server status flags after the last statement that succeeded. */
   status = 0;
   warnings = 0;
+  /** True if any statement of the command had warnings, whereas `warnings` counts those of the last. */
+  hadWarnings = false;
   hasRows = false;
+  /** The number of results that have ended without an error. */
+  results = 0;
   /**
    * True while the server waits for the file of LOAD DATA LOCAL. The caller resets it after relaying the
    * file.
@@ -50,6 +58,7 @@ export class ResponseStreamParser {
   readonly #listener: Listener;
   readonly #hasEof: boolean;
   #phase: Phase;
+  #rowCount: number | undefined;
   #definitions = 0;
   /** The number of bytes of the current packet that remain to be forwarded without parsing. */
   #passing = 0;
@@ -65,6 +74,11 @@ export class ResponseStreamParser {
     this.#phase = shape;
     this.#hasEof = !(capabilities & CLIENT.DEPRECATE_EOF);
     this.#listener = listener;
+  }
+
+  /** The value of ROW_COUNT() after the command, or undefined if the command leaves it as it was. */
+  get rowCount(): number | undefined {
+    return this.error ? -1 : this.#rowCount;
   }
 
   get isDone(): boolean {
@@ -130,8 +144,8 @@ export class ResponseStreamParser {
   }
 
   #read(payload: Buffer): Buffer | undefined {
-    if (payload[0] === FIRST_BYTE.ERROR) this.error = parseError(payload);
-    if (this.error || this.#phase === 'text') this.#phase = 'done';
+    if (payload[0] === FIRST_BYTE.ERROR) return this.#fail(parseError(payload));
+    if (this.#phase === 'text') this.#phase = 'done';
     else if (this.#phase === 'result') return this.#begin(payload);
     else if (this.#phase === 'prepared') return this.#prepared(payload);
     else if (this.#phase === 'columns-end') this.#afterColumns(parseEof(payload));
@@ -139,6 +153,12 @@ export class ResponseStreamParser {
     else if (this.#hasEof) this.#end(parseEof(this.#recounted(payload, 1)));
     else return this.#ok(payload);
     return undefined;
+  }
+
+  #fail(error: SqlError): Buffer | undefined {
+    this.error = error;
+    this.#phase = 'done';
+    return error.errno === ER_PARSE_ERROR ? this.#listener.syntaxError?.payload : undefined;
   }
 
   #begin(payload: Buffer): Buffer | undefined {
@@ -169,6 +189,7 @@ export class ResponseStreamParser {
         : this.#recounted(payload, parseOk(payload).head.length + 2),
     );
     this.#end(ok);
+    if (payload[0] === FIRST_BYTE.OK) this.#rowCount = new Reader(payload, 1).length();
     const shown = this.#listener.shown?.(ok) ?? ok;
     return shown === ok ? undefined : okPayload(shown);
   }
@@ -181,6 +202,9 @@ export class ResponseStreamParser {
   #end(ending: ResultEndPacket): void {
     this.status = ending.status;
     this.warnings = ending.warnings;
+    this.hadWarnings ||= ending.warnings > 0;
+    this.results += 1;
+    this.#rowCount = -1;
     this.#phase = ending.status & STATUS.MORE_RESULTS || this.#hasOutParameters ? 'result' : 'done';
     this.#hasOutParameters = false;
     this.#listener.ended?.(ending);

@@ -1,21 +1,32 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from '../../../test/support/property.ts';
-import { traitsOf } from './classify-statement.ts';
+import { DEFAULT_DIALECT, QueryReader, traitsOf } from './classify-statement.ts';
 import { StatementTexts } from './prepared-sql-store.ts';
-import { LiteralStripper } from './strip-literals-from-streamed-sql.ts';
 
 test('a statement reads the diagnostics of an earlier command only in its code, and before they are replaced', () => {
   const READS = {
     'select Row_Count ()': ['row-count'],
-    'SELECT `row_count`/**/()': ['row-count'],
+    'SELECT `found_rows`/**/(), `row_count`()': ['found-rows'],
     '/*!50000 SELECT FOUND_ROWS() */': ['found-rows'],
     'GET DIAGNOSTICS @n = NUMBER': ['warnings'],
-    'GET DIAGNOSTICS @n = ROW_COUNT': ['row-count', 'warnings'],
+    'GET DIAGNOSTICS @n = ROW_COUNT': ['warnings', 'row-count'],
     'SELECT @@session.warning_count': ['warnings'],
     'SHOW /* all */ COUNT(*) ERRORS': ['warnings'],
-    'DO 1; SELECT FOUND_ROWS()': ['found-rows'],
-    "SELECT 'a\\', ROW_COUNT() -- '": ['row-count'],
+    'COMMIT; SELECT FOUND_ROWS()': ['found-rows'],
+    'DO 1; SELECT FOUND_ROWS()': [],
+    'SELECT 1--ROW_COUNT()': ['row-count'],
+    'SELECT 1 /*!99999 /* a */ + ROW_COUNT() */ /*+ ROW_COUNT() */': [],
+    'SELECT /*!080000 ROW_COUNT*/()': ['row-count'],
+    'SELECT @warning_count, lib.row_count(), my_row_count(), t.error_count': [],
+    'INSERT INTO found_rows () VALUES ()': [],
+    'CREATE TABLE s (row_count INT, KEY row_count (row_count))': [],
+    'WITH c AS (SELECT 1) SELECT * FROM c; SELECT FOUND_ROWS()': [],
+    'WITH c AS (SELECT 1) DELETE FROM t; SELECT FOUND_ROWS()': ['found-rows'],
+    'CREATE OR REPLACE VIEW w AS SELECT 1; SELECT FOUND_ROWS()': ['found-rows'],
+    'CREATE PROCEDURE p() BEGIN COMMIT; SELECT FOUND_ROWS(); END': [],
+    'CREATE PROCEDURE p() BEGIN IF a THEN DO 1; END IF; SELECT 1 end; END; DO FOUND_ROWS()': ['found-rows'],
+    'CREATE PROCEDURE p() REPEAT COMMIT; UNTIL FOUND_ROWS() END REPEAT': [],
     'UPDATE t SET a = 1; SELECT ROW_COUNT()': [],
     'SELECT SQL_CALC_FOUND_ROWS a FROM t LIMIT 1; SELECT FOUND_ROWS()': [],
     "INSERT INTO t (row_count, errors) VALUES ('ROW_COUNT()', 1) # FOUND_ROWS()": [],
@@ -25,9 +36,25 @@ test('a statement reads the diagnostics of an earlier command only in its code, 
   for (const [sql, reads] of Object.entries(READS)) assert.deepEqual(traitsOf(sql).reads, reads, sql);
 });
 
-test("a string ends where the session's sql_mode says", () => {
-  const sql = "SELECT 'it\\'s ROW_COUNT() -- '";
-  assert.deepEqual([traitsOf(sql, true).reads, traitsOf(sql, false).reads], [[], ['row-count']]);
+test("a string ends where the session's sql_mode and character set say", () => {
+  const CASES = [
+    ["SELECT 'a\\', ROW_COUNT() -- '", { backslashEscapes: false }],
+    ['SELECT 1 "a\\", ROW_COUNT() -- "', { ansiQuotes: true }],
+    ["SELECT '\x95\\', ROW_COUNT() -- '", { characterSet: 'sjis' }],
+  ] as const;
+  for (const [sql, dialect] of CASES) {
+    assert.deepEqual(traitsOf(sql).reads, [], sql);
+    assert.deepEqual(traitsOf(sql, { ...DEFAULT_DIALECT, ...dialect }).reads, ['row-count'], sql);
+  }
+});
+
+test('SHOW WARNINGS is recognised only as the whole query', () => {
+  for (const sql of ['--\nSHOW WARNINGS --', '/*!show*/ warnings ; ', '# a\nSHOW/**/WARNINGS LIMIT 1, 2'])
+    assert.ok(traitsOf(sql).showWarnings, sql);
+  const others = ['--\nDO 1;\nSHOW WARNINGS', ';SHOW WARNINGS', 'SHOW `warnings`'];
+  const endings = ['; -- a', '; DO 1', ' /*', " '", ' LIMIT 1,2,3', " LIMIT '1'"];
+  for (const sql of [...others, ...endings.map((ending) => `SHOW WARNINGS${ending}`)])
+    assert.equal(traitsOf(sql).showWarnings, undefined, sql);
 });
 
 test('what only the text shows pins the session', () => {
@@ -67,31 +94,33 @@ test('what begins a transaction may not take the reserved connection', () => {
 
 test('only a whole COMMIT or ROLLBACK ends the savepoints', () => {
   const ends = ['commit', 'ROLLBACK WORK;', 'ROLLBACK TO a', 'COMMIT; SAVEPOINT a'].map(
-    (sql) => traitsOf(sql).endsTransaction,
+    (sql) => traitsOf(sql).endsTransaction ?? false,
   );
   assert.deepEqual(ends, [true, true, false, false]);
 });
 
-test('the code of a long statement is found wherever its pieces end', () => {
-  const data = fc.constantFrom(
-    "'it''s data'",
-    "'data\\\\'",
-    "'da\\'ta'",
-    '"data \' "',
-    "/* data ' */",
-    "-- data '\n",
-    '`data`',
-    '- 1',
-    '/ 2',
+test('a query has the same traits wherever its chunks end', () => {
+  const part = fc.constantFrom(
+    ...'\'"`\\\n #;,-*/\x95',
+    ...['/*', '*/', '-- ', '/*!', '/*!99999', '/*!080000 ', '(1,2),'.repeat(5), 'KILL 1', 'CALL '],
+    ...[' ROW_COUNT()', ' `found_rows`()', '@@error_count', ' CONNECTION_ID()'],
   );
+  const dialects = fc.record({
+    backslashEscapes: fc.boolean(),
+    ansiQuotes: fc.boolean(),
+    characterSet: fc.constantFrom('utf8mb4', 'gbk'),
+    version: fc.constant(80_400),
+  });
+  const parts = fc.array(part, { minLength: 1, maxLength: 20, size: 'max' });
   fc.assert(
-    fc.property(fc.array(data, { maxLength: 8 }), fc.integer({ min: 1, max: 9 }), (before, size) => {
-      const sql = `SELECT ${before.join(' ')} ROW_COUNT()`;
-      const long = new LiteralStripper(true);
-      const found = (sql.match(new RegExp(`.{1,${size}}`, 'gs')) ?? []).map((piece) => long.codeIn(piece));
-      assert.ok(found.at(-1)?.includes('ROW_COUNT()') && !found.join().includes('data'), found.at(-1));
+    fc.property(parts, dialects, fc.integer({ min: 1, max: 9 }), (all, dialect, size) => {
+      const sql = all.join('');
+      const reader = new QueryReader(dialect);
+      for (let at = 0; at < sql.length; at += size)
+        reader.read(sql.slice(at, at + size), at + size >= sql.length);
+      assert.deepEqual(reader.traits, traitsOf(sql, dialect));
     }),
-    { numRuns: 1_000 },
+    { numRuns: 5_000 },
   );
 });
 

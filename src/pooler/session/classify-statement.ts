@@ -1,154 +1,224 @@
 /**
- * Derives from a statement's text the properties (traits) that matter for pooling, such as whether it reads
- * ROW_COUNT(). They can only make the pooler more cautious: a check on the server decides whether a
- * connection may be shared.
+ * Derives from a query's tokens the properties (traits) that matter for pooling, such as whether it reads
+ * ROW_COUNT(). A check on the server, and never the text, decides that a connection may be shared.
  */
 import type { PinReason } from '../../api/pooler-report.ts';
-import { tokensOf, unquoted } from '../../mysql/sql/lexer.ts';
+import { isControl, type KnownStatement, knownStatement, objectDefinedBy } from './statement-forms.ts';
+import { type Dialect, Tokenizer, type TokenListener } from './tokenize-query.ts';
 
 /** A result of the previous statement that SQL can read: ROW_COUNT(), FOUND_ROWS() or the warnings. */
 export type Diagnostic = 'row-count' | 'found-rows' | 'warnings';
 
-export interface Traits {
-  /** The diagnostics, such as ROW_COUNT(), that the statement reads from an earlier command. */
-  readonly reads: readonly Diagnostic[];
-  readonly pin: PinReason | undefined;
-  /**
-   * True if the statement mentions a session_track_* variable. It may change the trackers, so the client gets
-   * their reports unfiltered from then on.
-   */
-  readonly namesTrackers: boolean;
-  /** True if the statement may leave the warnings of an earlier statement in place, as SHOW WARNINGS does. */
-  readonly keepsWarnings: boolean;
-  readonly calculatesFoundRows: boolean;
-  readonly maySetSavepoint: boolean;
-  readonly endsTransaction: boolean;
-  readonly isSelect: boolean;
-  readonly isShowWarnings: boolean;
-  /**
-   * True for a short control statement, with which a driver sets up its session or cancels a query. It may
-   * use the pool's reserved connection.
-   */
-  readonly isControl: boolean;
-  readonly kill: { readonly id: number; readonly isQuery: boolean } | undefined;
+class Findings {
+  /** The diagnostics that the query reads from an earlier command. */
+  reads: readonly Diagnostic[] = [];
+  /** A reason to pin the session until it is reset, without a check on the server. */
+  pin: PinReason | undefined;
+  /** The state that a check on the server will probably find after the query, such as a temporary table. */
+  creates: PinReason | undefined;
+  /** True if the query may end such state, as DROP TABLE does. */
+  mayRelease = false;
+  /** True if the query may change the trackers, so that the client gets their reports unfiltered. */
+  namesTrackers = false;
+  /** True if a statement leaves the warnings of an earlier one in place, as SHOW WARNINGS does. */
+  keepsWarnings = false;
+  calculatesFoundRows = false;
+  /** True if a statement replaces FOUND_ROWS() when it succeeds. */
+  setsFoundRows = false;
+  setsCollation = false;
+  maySetSavepoint = false;
+  /** True if the query has a CALL or EXECUTE, and so runs statements that its text does not show. */
+  hasCallOrExecute = false;
+  /** True if a driver sets up its session or cancels a query with this. It may use the reserved connection. */
+  isControl = false;
+  /** These three are set only if the whole query is exactly that one statement. */
+  kill: KnownStatement['kill'];
+  showWarnings: KnownStatement['showWarnings'];
+  endsTransaction: KnownStatement['endsTransaction'];
+}
+export type Traits = Readonly<Findings>;
+
+const words = (list: string): ReadonlySet<string> => new Set(list.split(' '));
+const nameIn = (token: string): string => (token.startsWith('`') ? token.slice(1) : token);
+
+/** The number of a statement's first tokens that are kept. They suffice to tell what kind it is. */
+const START_TOKENS = 24;
+/** After these tokens, a name with empty parentheses is a table or a stored routine. */
+const BEFORE_OBJECT = words('. into insert replace ignore low_priority delayed call');
+const SETS_FOUND_ROWS = words('select ( table values do update');
+const SHOWN_BY_SELECT = words('tables databases schemas columns fields index keys variables collation');
+const SETS_COLLATION = words('names character charset character_set_connection collation_connection');
+
+/** Reads one query, whole or in chunks. */
+export class QueryReader implements TokenListener {
+  #found = new Findings();
+  readonly #dialect: Dialect;
+  readonly #tokenizer: Tokenizer;
+  /** The offset at which each read of a diagnostic was recognised, in the chunk that was then being read. */
+  readonly readAt: Partial<Record<Diagnostic, number>> = {};
+  #at = 0;
+  #statements = 0;
+  #start: string[] = [];
+  /** The four tokens before the current one, the nearest first. */
+  readonly #before: [string, string, string, string] = ['', '', '', ''];
+  #depth = 0;
+  #hasSelect = false;
+  /** The kind of object that the current statement defines, once that is known. */
+  #defines: ReturnType<typeof objectDefinedBy>;
+  /** The findings up to the latest definition of a stored program. */
+  #beforeProgram: Findings | undefined;
+  /** The first statement, and the number of comments up to its end. */
+  #first: { readonly start: readonly string[]; readonly comments: number } | undefined;
+
+  constructor(dialect: Dialect) {
+    this.#dialect = dialect;
+    this.#tokenizer = new Tokenizer(dialect, this);
+  }
+
+  /** The traits of the text so far. */
+  get traits(): Traits {
+    return this.#found;
+  }
+
+  get skipsLiterals(): boolean {
+    return this.#start.length === START_TOKENS;
+  }
+
+  read(chunk: string, isLast: boolean): this {
+    this.#tokenizer.read(chunk, isLast);
+    if (!isLast) return this;
+    this.#endStatement();
+    const { comments, isUnclosed } = this.#tokenizer;
+    // The server answers a comment after the semicolon as a further statement.
+    if (this.#statements === 1 && this.#first?.comments === comments && !isUnclosed)
+      Object.assign(this.#found, knownStatement(this.#first.start));
+    return this;
+  }
+
+  token(token: string, at: number): void {
+    const before = this.#before;
+    this.#at = at;
+    if (token === ';') this.#endStatement();
+    else {
+      if (this.#start.length < START_TOKENS) this.#readStart(token);
+      if (this.#defines !== 'program' && this.#defines !== 'view') this.#readCode(token);
+    }
+    before[3] = before[2];
+    before[2] = before[1];
+    before[1] = before[0];
+    before[0] = token;
+  }
+
+  #readStart(token: string): void {
+    const start = this.#start;
+    start.push(token);
+    const [verb] = start;
+    if (verb === 'create' || verb === 'alter') this.#defines ??= objectDefinedBy(start);
+    const isShown = verb === 'show' && (start.length === 2 || start[1] === 'count');
+    if (isShown ? token === 'warnings' || token === 'errors' : verb === 'get' && token === 'diagnostics') {
+      this.#found.keepsWarnings = true;
+      this.#reads('warnings');
+    }
+  }
+
+  #readCode(token: string): void {
+    const found = this.#found;
+    const before = this.#before;
+    if (token === '(') this.#depth += 1;
+    else if (token === ')') this.#depth -= 1;
+    else if (token === 'select' || token === 'update') this.#readQueryBlock(token);
+    else if (token === 'sql_calc_found_rows') found.calculatesFoundRows = true;
+    if (before[0] === '(' && !BEFORE_OBJECT.has(before[2])) this.#readCall(before[1], token === ')');
+    if (before[0] === '@' || (before[0] === '.' && before[2] === '@')) this.#readVariable(nameIn(token));
+    if (token === '=' && before[0] === ':' && before[2] === '@' && before[3] !== '@')
+      found.creates = 'user-variable';
+    this.#readArgument(this.#start[0], token);
+  }
+
+  /** Notes a SELECT or UPDATE that is not the statement's first word, but still sets FOUND_ROWS(). */
+  #readQueryBlock(token: string): void {
+    const [verb] = this.#start;
+    const copiesRows = token === 'select' && (verb === 'insert' || verb === 'replace' || verb === 'create');
+    this.#hasSelect ||= this.#depth === 0 && (verb === 'with' || copiesRows);
+  }
+
+  #readCall(token: string, isEmpty: boolean): void {
+    const name = nameIn(token);
+    if (name === 'get_lock') this.#found.creates ??= 'lock';
+    if (name === 'release_lock' || name === 'release_all_locks') this.#found.mayRelease = true;
+    if (!isEmpty) return;
+    // ROW_COUNT is a keyword, so in quotes it names a stored function. The others work in quotes too.
+    if (token === 'row_count') this.#reads('row-count');
+    if (name === 'found_rows') this.#reads('found-rows');
+    if (name === 'connection_id' || name === 'ps_current_thread_id') this.#found.pin ??= 'connection-id';
+  }
+
+  #readVariable(name: string): void {
+    const [last, second, , fourth] = this.#before;
+    if (name !== '@' && (second === 'set' || second === 'into')) this.#found.creates = 'user-variable';
+    if ((last === '@' ? second : fourth) !== '@') return;
+    if (name === 'warning_count' || name === 'error_count') this.#reads('warnings');
+    if (name === 'pseudo_thread_id') this.#found.pin ??= 'connection-id';
+  }
+
+  #readArgument(verb: string | undefined, token: string): void {
+    const found = this.#found;
+    if (verb === 'get' && token === 'row_count' && this.#before[0] === '=') this.#reads('row-count');
+    if (verb === 'prepare' && token.startsWith("'"))
+      found.pin ??= traitsOf(token.slice(1), this.#dialect).pin;
+    if (verb !== 'set') return;
+    found.setsCollation ||= SETS_COLLATION.has(nameIn(token));
+    found.namesTrackers ||= nameIn(token).startsWith('session_track_');
+    if (found.namesTrackers) found.pin ??= 'system-variable';
+  }
+
+  /** Each statement replaces the row count and the warnings, but only some replace FOUND_ROWS(). */
+  #reads(what: Diagnostic): void {
+    const found = this.#found;
+    const isReplaced = what === 'found-rows' ? found.setsFoundRows : this.#statements > 0;
+    if (isReplaced || found.reads.includes(what)) return;
+    found.reads = [...found.reads, what];
+    this.readAt[what] = Math.max(this.#at, 0);
+  }
+
+  #endStatement(): void {
+    const start = this.#start;
+    this.#first ??= { start, comments: this.#tokenizer.comments };
+    this.#start = [];
+    if (start.length === 0) return;
+    this.#found.isControl = (this.#statements === 0 || this.#found.isControl) && isControl(start);
+    this.#found.setsFoundRows ||= this.#hasSelect;
+    noteStatement(this.#found, start);
+    // A program's body runs later, and has semicolons of its own. Only within a body can END or UNTIL follow
+    // a semicolon, and the last semicolon of a body is always followed by one of them.
+    if (this.#defines === 'program') this.#beforeProgram = { ...this.#found };
+    if (this.#beforeProgram && (start[0] === 'end' || start[0] === 'until'))
+      this.#found = { ...this.#beforeProgram };
+    this.#statements += 1;
+    this.#hasSelect = false;
+    this.#defines = undefined;
+  }
 }
 
-const LEADING = /^(?:\s+|\/\*(?![!+]).*?\*\/|(?:#|--\s)[^\n]*\n)*/s;
-const CALLED = String.raw`[\s\`"]*(?:\(|/\*|--|#)`;
-const READS: Readonly<Record<Diagnostic, RegExp>> = {
-  'row-count': new RegExp(
-    String.raw`(?<![a-z_])(?:row_count${CALLED}|get\s+(?:current\s+)?diagnostics[^;]*row_count)`,
-    'i',
-  ),
-  'found-rows': new RegExp(`(?<![a-z_])found_rows${CALLED}`, 'i'),
-  warnings:
-    /(?<![a-z_])(?:show\s+(?:count\s*\(\s*\*\s*\)\s*)?(?:warnings|errors)|get\s+(?:current\s+)?diagnostics)|@\s*(?:(?:session|local)\s*\.\s*)?`?(?:warning|error)_count/i,
+/** Adds the traits that follow from a statement's first words. */
+function noteStatement(found: Findings, [verb = '', second = '', third]: readonly string[]): void {
+  found.setsFoundRows ||= SETS_FOUND_ROWS.has(verb) || (verb === 'show' && SHOWN_BY_SELECT.has(second));
+  found.hasCallOrExecute ||= verb === 'call' || verb === 'execute';
+  found.maySetSavepoint ||= verb === 'savepoint' || found.hasCallOrExecute;
+  found.mayRelease ||= ['drop', 'deallocate', 'unlock', 'handler'].includes(verb) || second === 'role';
+  if (verb === 'create' && second === 'temporary') found.creates = 'temporary-table';
+  if (verb === 'prepare') found.creates = 'prepared-statement';
+  if (verb === 'set' && second === 'resource' && third === 'group') found.pin = 'role';
+  // GET DIAGNOSTICS always assigns user variables.
+  if (verb === 'get') found.pin ??= 'user-variable';
+}
+
+export const DEFAULT_DIALECT: Dialect = {
+  backslashEscapes: true,
+  ansiQuotes: false,
+  characterSet: 'utf8mb4',
+  version: 80_000,
 };
-const OWN_ID = new RegExp(
-  `(?<![a-z_])(?:(?:connection_id|ps_current_thread_id)${CALLED}|pseudo_thread_id)`,
-  'i',
-);
-const RESOURCE_GROUP = /set\s+resource\s+group/i;
-const SAVEPOINT = /(?<![a-z_])(?:savepoint|call|execute)\b/i;
-const TRACKERS = /session_track_/i;
-/**
- * A fast pre-check for the rare keywords that read an earlier statement's results, such as ROW_COUNT(), or
- * that tie a session to its connection, such as CONNECTION_ID(). A statement without a match need not be
- * tokenised.
- */
-const RARE =
-  /row_count|found_rows|diagnostics|show\b|(?:warning|error)_count|connection_id[\s`"]*[(/#-]|(?:current|pseudo)_thread_id|resource\s+group|session_track_/i;
-/**
- * Matches the definition of a stored program or view. Its body runs later, so the definition itself reads no
- * diagnostics.
- */
-const STORES_PROGRAM =
-  /^(?:create|alter) (?!table|temporary)(?:\S+ ){0,16}?(?:procedure|function|trigger|event|view) /;
-const KILL = /^kill\s+(query\s+|connection\s+)?'?(\d{1,10})'?\s*(?:;\s*)?$/i;
 
-const NONE: readonly Diagnostic[] = [];
-
-/**
- * Returns the properties of an SQL text that matter for pooling. Leave `backslashEscapes` undefined if a
- * backslash may also be the second byte of a character; the text is then parsed both with and without
- * backslash escapes.
- */
-export function traitsOf(sql: string, backslashEscapes?: boolean): Traits {
-  const start = sql.replace(LEADING, '');
-  const statements = RARE.test(sql) ? statementsIn(sql, backslashEscapes) : undefined;
-  const code = statements?.flat().join(' ; ');
-  const kill = KILL.exec(start);
-  return {
-    reads: statements ? [...new Set(statements.flatMap(readsOf))] : NONE,
-    // With PREPARE, search the string literals too, because one of them is run as SQL.
-    pin: code === undefined ? undefined : pinIn(/\bprepare /.test(code) ? sql : code),
-    namesTrackers: code !== undefined && TRACKERS.test(code),
-    keepsWarnings: code !== undefined && READS.warnings.test(code),
-    calculatesFoundRows: code?.includes('sql_calc_found_rows') ?? false,
-    maySetSavepoint: SAVEPOINT.test(sql),
-    endsTransaction: /^(?:commit|rollback)(?:\s+work)?\s*(?:;\s*)?$/i.test(start),
-    isSelect: /^select\b/i.test(start),
-    isShowWarnings: /^show\s+warnings\s*(?:;\s*)?$/i.test(start),
-    isControl:
-      /^(?:kill\s|set\s+(?!transaction\s)[^@\s]|select\s+@@|show\s+(?:variables|collation|warnings))/i.test(
-        start,
-      ),
-    kill: kill ? { id: Number(kill[2]), isQuery: /query/i.test(kill[1] ?? '') } : undefined,
-  };
-}
-
-/**
- * Updates the properties that matter for pooling with a further chunk of a long, streamed statement. `code`
- * is that chunk without strings or comments.
- */
-export function traitsAfterChunk(traits: Traits, code: string): Traits {
-  const longer = {
-    ...traits,
-    maySetSavepoint: traits.maySetSavepoint || SAVEPOINT.test(code),
-    endsTransaction: false,
-    isShowWarnings: false,
-    kill: undefined,
-  };
-  if (!RARE.test(code)) return longer;
-  return {
-    ...longer,
-    reads: [...new Set([...traits.reads, ...mentioned(code)])],
-    pin: traits.pin ?? pinIn(code),
-    namesTrackers: traits.namesTrackers || TRACKERS.test(code),
-    keepsWarnings: traits.keepsWarnings || READS.warnings.test(code),
-  };
-}
-
-/**
- * Splits SQL into lower-case statements without string contents and comments. Returns one list, or two if it
- * is unknown whether a backslash escapes.
- */
-function statementsIn(sql: string, backslashEscapes: boolean | undefined): string[][] {
-  const plain = (token: string): string =>
-    token[0] === '`' ? unquoted(token) : /^['"]/.test(token) ? "''" : token;
-  return (backslashEscapes === undefined ? [true, false] : [backslashEscapes]).map((hasEscapes) => {
-    const code = [...tokensOf(sql, hasEscapes)].map(plain).join(' ').toLowerCase();
-    return code.split(' ; ');
-  });
-}
-
-const mentioned = (code: string): Diagnostic[] =>
-  (Object.keys(READS) as Diagnostic[]).filter((one) => READS[one].test(code));
-
-/**
- * Returns the diagnostics that a series of statements reads from an earlier command. Only the first statement
- * can see the earlier row count and warnings, whereas FOUND_ROWS() lasts until the first SELECT.
- */
-function readsOf(statements: readonly string[]): Diagnostic[] {
-  if (STORES_PROGRAM.test(statements[0] ?? '')) return [];
-  const select = statements.findIndex((one) => one.startsWith('select '));
-  const beforeSelect = statements.slice(0, select < 0 ? undefined : select + 1);
-  const readsFoundRows = beforeSelect.some((one) => READS['found-rows'].test(one));
-  return [...mentioned(statements[0] ?? ''), ...(readsFoundRows ? (['found-rows'] as const) : [])];
-}
-
-function pinIn(code: string): PinReason | undefined {
-  if (OWN_ID.test(code)) return 'connection-id';
-  if (RESOURCE_GROUP.test(code)) return 'role';
-  return TRACKERS.test(code) ? 'system-variable' : undefined;
-}
+export const traitsOf = (sql: string, dialect: Dialect = DEFAULT_DIALECT): Traits =>
+  new QueryReader(dialect).read(sql, true).traits;

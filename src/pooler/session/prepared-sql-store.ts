@@ -2,6 +2,7 @@
  * Stores the SQL of all clients' prepared statements within a memory budget. Clients of one application
  * prepare the same statements, so each text is stored once.
  */
+import { isDeepStrictEqual } from 'node:util';
 import type { Traits } from './classify-statement.ts';
 
 export interface StatementText {
@@ -35,7 +36,8 @@ export class StatementTexts {
     if (text.uses === 0) this.#bytes += TEXT_BYTES + sql.length;
     text.uses += 1;
     this.#texts.set(sql, text);
-    return text;
+    // The same text can mean something else under another sql_mode or character set.
+    return isDeepStrictEqual(text.traits, traits) ? text : { sql: text.sql, traits };
   }
 
   drop({ sql }: StatementText): void {

@@ -54,12 +54,18 @@ const CARRIED_INSTEAD: Readonly<Record<string, readonly string[]>> = {
 export const variablesToRestoreFor = (name: string): readonly string[] | undefined =>
   Object.hasOwn(CARRIED_INSTEAD, name) ? CARRIED_INSTEAD[name] : CARRIED.includes(name) ? [name] : undefined;
 
+const READ_AT_EXECUTION: readonly string[] = names(`
+  autocommit character_set_results collation_server max_join_size sql_big_selects transaction_isolation
+  transaction_read_only`);
+
 /**
- * True for the variables that control transactions. They are left alone when a statement is prepared again,
- * because they do not affect that, and setting them would end or disturb a transaction.
+ * False for the variables that are left alone when a statement is prepared again. They do not affect that,
+ * and either setting them would disturb a transaction, or the tracker does not report their exact values.
  */
-export const controlsTransactions = (name: string): boolean =>
-  name === 'autocommit' || name.startsWith('transaction_');
+const affectsPreparing = (name: string): boolean =>
+  CARRIED.includes(name) && !READ_AT_EXECUTION.includes(name);
+
+export const COLLATION = 'collation_connection';
 
 /**
  * The current database and the system variables, on which a statement's meaning depends. The database name is
@@ -68,6 +74,34 @@ export const controlsTransactions = (name: string): boolean =>
 export interface Context {
   readonly database: string;
   readonly variables: ReadonlyMap<string, string>;
+  /**
+   * The value of collation_connection. After SET NAMES the tracker reports only the character set, so the
+   * value is filled in when it is next read. All contexts since that statement share this object.
+   */
+  readonly collation: { literal: string | undefined };
+}
+
+const literalIn = ({ variables, collation }: Context, name: string): string | undefined =>
+  name === COLLATION ? collation.literal : variables.get(name);
+
+/**
+ * Returns a variable's value as SQL, or undefined if it has characters that could be misread under some
+ * sql_mode or character set. The tracker reports ON and OFF where a SELECT returns 1 and 0.
+ */
+export function literalOf(value: string | null | undefined): string | undefined {
+  if (value === null) return 'NULL';
+  if (value === 'ON' || value === 'OFF') return value === 'ON' ? '1' : '0';
+  if (value === undefined || !/^[\w,=+:/.-]*$/.test(value)) return undefined;
+  return /^\d+(\.\d+)?$/.test(value) ? value : `'${value}'`;
+}
+
+/** Returns the context after the tracker has reported a variable. An unchanged context stays the same object. */
+export function withVariable(context: Context, name: string, value: string): Context {
+  if (name === 'character_set_connection') return { ...context, collation: { literal: undefined } };
+  const literal = affectsPreparing(name) && literalOf(value);
+  if (!literal || literal === literalIn(context, name)) return context;
+  if (name === COLLATION) return { ...context, collation: { literal } };
+  return { ...context, variables: new Map(context.variables).set(name, literal) };
 }
 
 export const inRestoreOrder = (wanted: Iterable<string>): string[] => {
@@ -89,8 +123,8 @@ export const contextColumns = (wanted: readonly string[]): string[] => [
 ];
 
 /**
- * Builds a Context from a row with the columns of `contextColumns`. Returns undefined if a value has
- * characters that could be misread under some sql_mode or character set.
+ * Builds a Context from a row with the columns of `contextColumns`. Returns undefined if a value has no
+ * safe literal.
  */
 export function contextIn(
   [database, ...values]: Row,
@@ -100,22 +134,23 @@ export function contextIn(
   const variables = new Map<string, string>();
   for (const [index, name] of wanted.entries()) {
     const value = name === 'character_set_results' && values[index] ? `${resultsCollation}` : values[index];
-    if (value === undefined || !/^[\w,=+:/.-]*$/.test(value ?? '')) return undefined;
-    variables.set(name, value === null ? 'NULL' : /^\d+(\.\d+)?$/.test(value) ? value : `'${value}'`);
+    const literal = literalOf(value);
+    if (!literal) return undefined;
+    variables.set(name, literal);
   }
-  return { database: database ?? '', variables };
+  return { database: database ?? '', variables, collation: { literal: variables.get(COLLATION) } };
 }
 
-export const assignments = ({ variables }: Context, wanted: Iterable<string> = variables.keys()): string[] =>
-  inRestoreOrder(wanted).map((name) => `${name}=${variables.get(name) ?? 'DEFAULT'}`);
+export const assignments = (
+  context: Context,
+  wanted: Iterable<string> = context.variables.keys(),
+): string[] => inRestoreOrder(wanted).map((name) => `${name}=${literalIn(context, name) ?? 'DEFAULT'}`);
 
-/**
- * Returns the names of the variables that differ between two contexts, except those that control
- * transactions.
- */
+export const isSameContext = (one: Context, other: Context): boolean =>
+  one.database === other.database && CARRIED.every((name) => literalIn(one, name) === literalIn(other, name));
+
+/** Returns the names of the variables that differ between two contexts, and affect preparing a statement. */
 export const differing = (one: Context, other: Context): string[] =>
   one === other
     ? []
-    : inRestoreOrder([...one.variables.keys(), ...other.variables.keys()]).filter(
-        (name) => !controlsTransactions(name) && one.variables.get(name) !== other.variables.get(name),
-      );
+    : CARRIED.filter((name) => literalIn(one, name) !== literalIn(other, name) && affectsPreparing(name));

@@ -3,7 +3,7 @@
  * pinned to its current one.
  */
 import type { PinReason } from '../../api/pooler-report.ts';
-import { STATUS, TRACKED } from '../protocol/constants.ts';
+import { FIRST_BYTE, STATUS, TRACKED } from '../protocol/constants.ts';
 import type {
   Ok,
   ResultEndPacket,
@@ -14,14 +14,17 @@ import type { Listener } from '../protocol/response-stream-parser.ts';
 import type { Traits } from './classify-statement.ts';
 import type { StatementTexts } from './prepared-sql-store.ts';
 import { type Statement, Statements } from './prepared-statements.ts';
+import { ProbeSchedule } from './probe-schedule.ts';
 import {
   ALWAYS_CARRIED,
   type Context,
-  controlsTransactions,
   differing,
   inRestoreOrder,
+  isSameContext,
   variablesToRestoreFor,
+  withVariable,
 } from './restorable-variables.ts';
+import type { Dialect } from './tokenize-query.ts';
 import { Diagnostics, type Outcome } from './track-warnings-and-row-counts.ts';
 import { TransactionState } from './transaction.ts';
 
@@ -36,18 +39,13 @@ export interface Tracking {
   readonly hasTransactions: boolean;
 }
 
-/**
- * The minimum interval between checks on the server of whether a session still has state that ties it to its
- * connection. Without it, a busy client would be checked after each statement.
- */
-const PROBE_AGAIN_MS = 500;
-/**
- * The delay before the pooler retries a failed call of the stored procedure that inspects a session's state.
- * The account may have been granted access to it by then.
- */
-const RETRY_PROBE_MS = 3_000;
-
-const HAS_BACKSLASH_BYTES = /big5|cp932|gbk|gb18030|sjis/;
+/** The variables that the server sets back at the end of a routine, which the tracker does not report. */
+const LOCAL_TO_ROUTINE: readonly string[] = [
+  'sql_mode',
+  'character_set_client',
+  'character_set_connection',
+  'collation_connection',
+];
 const WRITE_TIMEOUT = 'net_write_timeout';
 const DEFAULT_WRITE_TIMEOUT_SECONDS = 60;
 
@@ -55,12 +53,10 @@ export class Session implements Listener {
   readonly transaction = new TransactionState();
   readonly diagnostics = new Diagnostics();
   readonly statements: Statements;
-  /**
-   * The session's database and system variables as last read. `isContextStale` is true if the server has
-   * reported a change since.
-   */
-  context: Context = { database: '', variables: new Map() };
-  isContextStale = false;
+  /** The session's database and system variables, as last read or reported by the trackers. */
+  context: Context = { database: '', variables: new Map(), collation: { literal: undefined } };
+  /** The version of the session's latest server, such as 80402. */
+  serverVersion = 0;
   carried: readonly string[] = ALWAYS_CARRIED;
   lastInsertId = '0';
   /** The value of CURRENT_ROLE() right after the login. */
@@ -76,23 +72,28 @@ export class Session implements Listener {
    * own statements.
    */
   readonly #pendingChanges = new Map<string, SessionStateChange>();
-  #writeTimeout: string | undefined;
-  #lastProbe: { readonly reason: PinReason; readonly at: number; isStale: boolean } | undefined;
+  readonly #probes = new ProbeSchedule();
 
   constructor(texts: StatementTexts, seesTrackers: boolean) {
     this.statements = new Statements(texts);
     this.#seesTrackers = seesTrackers;
   }
 
-  /**
-   * Whether a backslash is an escape character in the session's strings. It is undefined if, in the client's
-   * character set, that byte can also be the second byte of a character.
-   */
-  get backslashEscapes(): boolean | undefined {
-    if (this.transaction.status & STATUS.NO_BACKSLASH_ESCAPES) return false;
-    return HAS_BACKSLASH_BYTES.test(this.context.variables.get('character_set_client') ?? '')
-      ? undefined
-      : true;
+  get dialect(): Dialect {
+    const { variables } = this.context;
+    const mode = variables.get('sql_mode') ?? '';
+    return {
+      backslashEscapes: !mode.includes('NO_BACKSLASH_ESCAPES'),
+      ansiQuotes: mode.includes('ANSI_QUOTES'),
+      characterSet: variables.get('character_set_client')?.slice(1, -1) ?? '',
+      version: this.serverVersion,
+    };
+  }
+
+  /** True if a statement was prepared under the current collation, and that has not been read yet. */
+  get needsCollation(): boolean {
+    const { collation } = this.context;
+    return !collation.literal && this.statements.all().some((one) => one.context.collation === collation);
   }
 
   /**
@@ -100,25 +101,18 @@ export class Session implements Listener {
    * socket buffers it would not notice that the server has closed the connection.
    */
   get writeTimeoutMs(): number {
-    return (
-      1_000 *
-      Number(this.#writeTimeout ?? this.context.variables.get(WRITE_TIMEOUT) ?? DEFAULT_WRITE_TIMEOUT_SECONDS)
-    );
+    return 1_000 * Number(this.context.variables.get(WRITE_TIMEOUT) ?? DEFAULT_WRITE_TIMEOUT_SECONDS);
   }
 
   /**
    * Returns the known reason why the session must stay on its server connection, or undefined if the server
-   * must be queried to find out. The reason from the last such query expires once the client has run another
-   * statement and PROBE_AGAIN_MS has passed. `isUrgent` waives that delay.
+   * must be queried to find out. `isUrgent` waives the minimum interval between such queries.
    */
   pin(now: number, isUrgent = false): PinReason | undefined {
     const held = this.lastingPin ?? this.transaction.hold;
     if (held) return held;
     if (this.statements.pins) return 'prepared-statement';
-    if (!this.#lastProbe) return undefined;
-    const { reason, at, isStale } = this.#lastProbe;
-    if (reason === 'no-probe') return now - at < RETRY_PROBE_MS ? reason : undefined;
-    return isStale && (isUrgent || now - at >= PROBE_AGAIN_MS) ? undefined : reason;
+    return this.#probes.pin(now, isUrgent, this.diagnostics.areIrreplaceable);
   }
 
   /**
@@ -127,7 +121,7 @@ export class Session implements Listener {
    */
   probed(reason: PinReason | undefined, at: number): void {
     if (reason === 'user-variable') this.lastingPin ??= reason;
-    this.#lastProbe = reason && { reason, at, isStale: false };
+    this.#probes.probed(reason, at);
   }
 
   /**
@@ -135,12 +129,8 @@ export class Session implements Listener {
    * object is kept, so that prepared statements share it.
    */
   readContext(context: Context): void {
-    const { database, variables } = this.context;
-    const isSame =
-      database === context.database &&
-      context.variables.entries().every(([name, value]) => variables.get(name) === value);
-    if (!isSame) this.context = context;
-    this.isContextStale = false;
+    this.context.collation.literal ??= context.collation.literal;
+    if (!isSameContext(this.context, context)) this.context = context;
   }
 
   /**
@@ -160,7 +150,7 @@ export class Session implements Listener {
   ran(traits: Traits | undefined, response: Outcome): void {
     this.transaction.ran(traits, response.error !== undefined);
     this.diagnostics.ran(traits, response);
-    if (this.#lastProbe && traits) this.#lastProbe.isStale = true;
+    if (traits) this.#probes.ran(traits, response.error !== undefined, performance.now());
   }
 
   /**
@@ -169,17 +159,21 @@ export class Session implements Listener {
    * the database or variables back afterwards.
    */
   failedToPrepare({ text, context }: Statement, error: SqlError): void {
-    this.ran(text.traits, { error, warnings: 0, hasRows: false });
+    this.ran(text.traits, { error, warnings: 0, hadWarnings: false, hasRows: false, rowCount: -1 });
     if (context.database !== this.context.database || differing(context, this.context).length > 0)
-      this.diagnostics.lose('row-count', 'warnings');
+      this.diagnostics.overwritten();
   }
 
   ended(ending: ResultEndPacket): void {
     this.transaction.ended(ending);
     this.announce(ending);
+    // A result set can report these variables only from within a routine, or unchanged after a SET_VAR hint.
+    const mayBeInRoutine = ending.status & STATUS.MORE_RESULTS && ending.head?.[0] === FIRST_BYTE.EOF;
     for (const { kind, subject, value } of ending.changes ?? []) {
-      if (kind === TRACKED.SCHEMA) this.isContextStale = true;
-      if (kind === TRACKED.VARIABLE) this.#changed(subject, value);
+      if (kind === TRACKED.SCHEMA && subject !== this.context.database)
+        this.context = { ...this.context, database: subject };
+      if (kind === TRACKED.VARIABLE && !(mayBeInRoutine && LOCAL_TO_ROUTINE.includes(subject)))
+        this.#changed(subject, value);
     }
   }
 
@@ -201,11 +195,10 @@ export class Session implements Listener {
   }
 
   #changed(variable: string, value: string): void {
-    if (variable === WRITE_TIMEOUT) this.#writeTimeout = value;
+    this.context = withVariable(this.context, variable, value);
     const names = variablesToRestoreFor(variable);
     if (!names) this.lastingPin ??= 'system-variable';
     for (const name of names ?? []) {
-      this.isContextStale ||= !controlsTransactions(name);
       if (!this.carried.includes(name)) this.carried = inRestoreOrder([...this.carried, name]);
     }
   }

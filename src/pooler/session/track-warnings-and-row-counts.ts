@@ -1,74 +1,103 @@
 /**
- * Tracks whether a session's ROW_COUNT(), FOUND_ROWS() and warnings are still those of the client's last
- * statement. The pooler's own statements overwrite them, and no SQL can restore them.
+ * Tracks whether a session's ROW_COUNT(), FOUND_ROWS() and warnings on the server are still those of the
+ * client's last statement. The pooler's own statements overwrite them, and only some values can be restored.
  */
 import type { ResponseStreamParser } from '../protocol/response-stream-parser.ts';
 import type { Diagnostic, Traits } from './classify-statement.ts';
+import type { SavedWarnings } from './saved-warnings.ts';
 
-export type Outcome = Pick<ResponseStreamParser, 'error' | 'warnings' | 'hasRows'>;
+export type Outcome = Pick<
+  ResponseStreamParser,
+  'error' | 'warnings' | 'hadWarnings' | 'hasRows' | 'rowCount'
+>;
+
+/** The largest FOUND_ROWS() that is restored. That takes a SELECT of as many rows. */
+const MAX_FOUND_ROWS = 1_000;
 
 export class Diagnostics {
-  mayHaveWarnings = false;
   /**
    * The warning count of the last command, which the response to a ping repeats. It is undefined after an
    * error, because an error packet has no count.
    */
   count: number | undefined = 0;
-  /**
-   * The server's response to SHOW WARNINGS, saved before the pooler's own statements cleared the warnings.
-   */
-  savedWarnings: Buffer | undefined;
+  savedWarnings: SavedWarnings | undefined;
   /**
    * True if the last statement used SQL_CALC_FOUND_ROWS, so the client will probably read FOUND_ROWS() next.
    */
   expectsFoundRows = false;
-  readonly #lost = new Set<Diagnostic>();
+  /** The value of ROW_COUNT() on a direct connection, which follows from the client's last response. */
+  rowCount = 0;
+  /** The value of ROW_COUNT() on the server connection, or undefined if that is not known. */
+  serverRowCount: number | undefined = 0;
+  /** The value to give FOUND_ROWS() before the client's next command, if any. It is 0 for a lost value. */
+  foundRowsToRestore: number | undefined;
+  isFoundRowsLost = false;
+  #warnings: 'none' | 'on-server' | 'overwritten' = 'none';
 
   get needsSaving(): boolean {
-    return this.mayHaveWarnings && !this.#lost.has('warnings');
+    return this.#warnings === 'on-server';
   }
 
-  /**
-   * Returns the first diagnostic, such as ROW_COUNT(), that the statement reads and the pooler has
-   * overwritten.
-   */
+  /** True if ROW_COUNT() must be set again. Without writing to a table, it can only be set to 0 or -1. */
+  get needsRowCount(): boolean {
+    return this.rowCount <= 0 && this.rowCount !== this.serverRowCount;
+  }
+
+  get needsRestoring(): boolean {
+    return this.needsRowCount || this.foundRowsToRestore !== undefined;
+  }
+
+  /** True if a statement of the pooler would overwrite a value that may be impossible to restore. */
+  get areIrreplaceable(): boolean {
+    return this.rowCount > 0 || this.needsSaving || this.expectsFoundRows;
+  }
+
+  /** Returns the first diagnostic that the query reads and the server connection does not have. */
   lostFor({ reads }: Traits): Diagnostic | undefined {
-    return reads.find((one) => this.#lost.has(one));
+    return reads.find((one) => {
+      if (one === 'row-count') return this.rowCount !== this.serverRowCount;
+      return one === 'found-rows' ? this.isFoundRowsLost : this.#warnings === 'overwritten';
+    });
   }
 
-  lose(...which: readonly Diagnostic[]): void {
-    for (const one of which) if (one !== 'warnings' || this.mayHaveWarnings) this.#lost.add(one);
+  /** Records that the pooler's own statements have replaced the row count and the warnings. */
+  overwritten(): void {
+    this.serverRowCount = undefined;
+    if (this.needsSaving) this.#warnings = this.savedWarnings?.rows === 0 ? 'none' : 'overwritten';
+  }
+
+  /** Records FOUND_ROWS() as read by the SELECT that overwrites it. The value is NaN if that has failed. */
+  readFoundRows(value: number): void {
+    if (this.foundRowsToRestore !== undefined) return;
+    // A lost value was replaced with 0, so any other value comes from a later statement of the client.
+    if (value !== 0) this.isFoundRowsLost = !(value <= MAX_FOUND_ROWS);
+    this.foundRowsToRestore = this.isFoundRowsLost ? 0 : value;
   }
 
   /**
    * Updates the diagnostics after a client's command. `traits` is undefined if the command ran no SQL
    * statement.
    */
-  ran(traits: Traits | undefined, { error, warnings, hasRows }: Outcome): void {
-    const hasWarnings = error !== undefined || warnings > 0;
-    this.mayHaveWarnings ||= hasWarnings;
+  ran(traits: Traits | undefined, { error, warnings, hadWarnings, hasRows, rowCount }: Outcome): void {
     this.count = error ? undefined : warnings;
-    // Any error makes the saved warnings stale, because even a command without a statement adds its error to
-    // the list.
-    if (error) this.savedWarnings = undefined;
-    if (traits || error) this.#lost.delete('row-count');
-    if (!traits) return;
+    this.rowCount = rowCount ?? this.rowCount;
+    this.serverRowCount = rowCount ?? this.serverRowCount;
+    if (!traits) {
+      // A command without a statement adds its error to the earlier warnings, so the saved ones are stale.
+      if (error) this.savedWarnings = undefined;
+      if (error && this.#warnings === 'none') this.#warnings = 'on-server';
+      return;
+    }
     this.expectsFoundRows = traits.calculatesFoundRows;
-    if (traits.isSelect && hasRows && !error) this.#lost.delete('found-rows');
-    if (traits.keepsWarnings) return;
-    this.#lost.delete('warnings');
-    this.savedWarnings = undefined;
-    this.mayHaveWarnings = hasWarnings;
+    const hasSelected = traits.setsFoundRows || (traits.hasCallOrExecute && hasRows);
+    this.isFoundRowsLost &&= !hasSelected || error !== undefined;
+    const mayHaveKept = traits.keepsWarnings && (hadWarnings || this.needsSaving);
+    this.replacedWarnings(mayHaveKept || this.count !== 0);
   }
 
-  /**
-   * Updates the diagnostics after COM_STMT_PREPARE, which replaces the warnings but not ROW_COUNT() or
-   * FOUND_ROWS().
-   */
-  prepared({ error, warnings }: ResponseStreamParser, { keepsWarnings }: Traits): void {
-    if (keepsWarnings && !error) return;
-    this.#lost.delete('warnings');
+  /** Records that a statement or COM_STMT_PREPARE has replaced the warnings. */
+  replacedWarnings(mayHaveAny: boolean): void {
     this.savedWarnings = undefined;
-    this.mayHaveWarnings = error !== undefined || warnings > 0;
+    this.#warnings = mayHaveAny ? 'on-server' : 'none';
   }
 }
