@@ -45,16 +45,22 @@ test('a pool of two answers as direct connections do', {
   /** The first failure of each kind. */
   const failures = new Map<string, string>();
 
+  const startPooler = () => pooled.pooler({ serverConnections: POOL_SIZE, waitTimeoutMs: 30_000 });
+  let pooler = await startPooler();
+  servers.defer(() => pooler[Symbol.asyncDispose]());
+
   async function run(program: Program): Promise<void> {
-    // Each program has its own pooler, so that what a failed one has left cannot fail the next.
-    await using pooler = await pooled.pooler({ serverConnections: POOL_SIZE, waitTimeoutMs: 30_000 });
+    const before = pooler.report().handovers;
     const sides = { directPort: direct.port, pooledPort: pooled.port, pooler };
-    for await (const { kind, message } of compare(program, sides, tally))
+    const found = await Array.fromAsync(compare(program, sides, tally));
+    tally.handovers[program.forcesHandovers ? 'forced' : 'natural'] += pooler.report().handovers - before;
+    if (found.length === 0) return assert.equal(pooler.report().waitTimeouts, 0);
+    for (const { kind, message } of found)
       if (!failures.has(kind))
         failures.set(kind, `SEED=${SEED} PROGRAM=${program.number}, ${kind} ${message}`);
-    const { handovers, waitTimeouts } = pooler.report();
-    tally.handovers[program.forcesHandovers ? 'forced' : 'natural'] += handovers;
-    if (failures.size === 0) assert.equal(waitTimeouts, 0);
+    // Start anew, so that what this program has left in the pool cannot fail the next one.
+    await pooler[Symbol.asyncDispose]();
+    pooler = await startPooler();
   }
 
   for (const program of chosen()) {
