@@ -81,6 +81,14 @@ test('npm run bench:sql has a ratio', { skip: noMysqld || noCgroup || noSysbench
   assert.ok(ratio > 0);
 });
 
+test('npm run bench:pooler serves many accounts', { skip: noMysqld || noSysbench }, async () => {
+  const { after } = JSON.parse(
+    await lastLineOf('bench:pooler', '--before . --only reconnect,accounts --rounds 1 --seconds 1'),
+  );
+  assert.deepEqual(after.errors, {});
+  assert.ok(after.perSecond > 0);
+});
+
 test('npm run bench:recovery has times and peak memory', { skip: noReplay }, async () => {
   const figures = JSON.parse(await lastLineOf('bench:recovery', '--data 1 --log 1000 --seconds 1'));
   for (const name of ['seconds', 'piped', 'archiverMiB', 'nodeMiB', 'mysqldMiB'])

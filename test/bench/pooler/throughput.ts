@@ -5,10 +5,10 @@ import { serverConnectionsOfPod } from '../../../src/api/pooler-sizing.ts';
 import { textIn } from '../../../src/api/secret-keys-and-values.ts';
 import type { E2eTest } from '../../e2e/support/e2e.ts';
 import { onNode } from '../../e2e/support/tools.ts';
-import { spreadOf } from '../../support/spread.ts';
 import { transactionsIn } from '../../support/sysbench.ts';
 import { oneMember } from './many-clients.ts';
-import { addressOf, type Bench, type Part } from './part.ts';
+import { addressOf, type Part } from './part.ts';
+import { inTurns } from './turns.ts';
 
 const THREADS = 8;
 const TURN_SECONDS = 5;
@@ -53,27 +53,6 @@ export async function sysbenchOn(at: E2eTest, uri: string) {
     async [Symbol.asyncDispose]() {
       await onNode.run('rm', '-r', folder);
     },
-  };
-}
-
-/** Takes each measurement once a round, after one round that warms the server and the poolers up. */
-export async function inTurns<Name extends string>(
-  { rounds, tell }: Pick<Bench, 'rounds' | 'tell'>,
-  measurements: Readonly<Record<Name, () => Promise<number>>>,
-) {
-  const all: Record<Name, number>[] = [];
-  for (let round = 0; round <= rounds; round += 1) {
-    const entries = Object.entries<() => Promise<number>>(measurements);
-    const rates: [string, number][] = [];
-    for (const [name, measure] of round % 2 ? entries : entries.reverse())
-      rates.push([name, await measure()]);
-    tell(`round ${round}: ${rates.map(([name, rate]) => `${name} ${Math.round(rate)}/s`).join(', ')}`);
-    if (round > 0) all.push(Object.fromEntries(rates) as Record<Name, number>);
-  }
-  return {
-    perSecond: (name: Name) => Math.round(spreadOf(all.map((rates) => rates[name])).median),
-    ratio: (name: Name, to: Name) =>
-      spreadOf(all.map((rates) => Number((rates[name] / rates[to]).toFixed(3)))),
   };
 }
 
