@@ -7,7 +7,7 @@ import { randomInt } from 'node:crypto';
 import { CLIENT_ATTRIBUTE } from '../mysql/pooler/procedure-names.ts';
 import type { Client } from './client-connection.ts';
 import { interrupted } from './errors.ts';
-import { acquireLeaseForCommand, forwardCommand } from './forward-command.ts';
+import { acquireLeaseForCommand, answerWithOk, forwardCommand } from './forward-command.ts';
 import type { SwitchoverGate } from './pause-during-switchover.ts';
 import type { CommandHead } from './relay-packets.ts';
 import { type Traits, traitsOf } from './session/classify-statement.ts';
@@ -43,11 +43,11 @@ export class Clients {
   }
 
   async kill(killer: Client, head: CommandHead, { id, isQuery }: NonNullable<Traits['kill']>): Promise<void> {
-    if (this.#killWithoutServer(killer, id, isQuery)) return killer.sendOk();
+    if (this.#killWithoutServer(killer, id, isQuery)) return answerWithOk(killer);
     const lease = await acquireLeaseForCommand(killer, KILL);
     const serverId = await this.#serverIdOf(id);
     // Check again, because the target may have given up its server connection during the wait.
-    if (this.#killWithoutServer(killer, id, isQuery)) return killer.sendOk();
+    if (this.#killWithoutServer(killer, id, isQuery)) return answerWithOk(killer);
     const payload =
       serverId === id ? head.payload : lease.server.query(`KILL ${isQuery ? 'QUERY ' : ''}${serverId}`);
     await forwardCommand(killer, lease, head, payload, KILL);

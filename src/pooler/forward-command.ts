@@ -40,30 +40,35 @@ const WAIT_ERRORS: readonly number[] = [
 ];
 
 /**
- * Gets a server connection for a command. `traits` describes the command's SQL statement, if it has one.
- * Throws Refused if the wait fails, or if the statement reads a value that the pooler has overwritten, such
- * as ROW_COUNT(). `runs` is false if the statement is only being prepared.
+ * Gets a server connection for a command that runs no statement, but may prepare one with these traits.
+ * Throws Refused if the wait fails.
  */
-export async function acquireLeaseForCommand(
-  client: Client,
-  traits: Traits | undefined,
-  runs = true,
-): Promise<Lease> {
-  const reads = traits !== undefined && traits.reads.length > 0;
+export async function acquireLease(client: Client, traits?: Traits): Promise<Lease> {
   try {
-    if (traits?.kill) return await client.attach({ purpose: 'kill', mayYield: false });
-    const lease = await client.attach({ purpose: traits?.isControl ? 'control' : 'any', mayYield: !reads });
-    const { server, session } = lease;
-    if (runs && traits?.setsCollation && !reads && session.needsCollation)
-      await readCollation(server, session);
-    if (session.diagnostics.needsRestoring) await restoreDiagnostics(server, session);
-    const gone = runs && reads && session.diagnostics.lostFor(traits);
-    if (gone) throw new Refused(diagnosticsLost(gone));
+    const purpose = traits?.kill ? 'kill' : traits?.isControl ? 'control' : 'any';
+    const lease = await client.attach({ purpose, mayYield: !traits?.kill && !traits?.reads.length });
+    if (lease.session.diagnostics.needsRestoring) await restoreDiagnostics(lease.server, lease.session);
     return lease;
   } catch (error) {
     const hasWaited = error instanceof SqlError && WAIT_ERRORS.includes(error.errno) && !client.lease;
     throw hasWaited ? new Refused(error) : error;
   }
+}
+
+/**
+ * Gets a server connection for a command. `traits` describes the SQL that the command runs, if any. Throws
+ * Refused if the wait fails, or if the SQL reads a value that the pooler has overwritten, such as ROW_COUNT().
+ */
+export async function acquireLeaseForCommand(client: Client, traits: Traits | undefined): Promise<Lease> {
+  if (!traits) return acquireLease(client);
+  const { session } = client;
+  const reads = traits.reads.length > 0;
+  session.diagnostics.areObsolete = !reads && !traits.hasCallOrExecute;
+  const lease = await acquireLease(client, traits);
+  if (traits.setsCollation && !reads && session.needsCollation) await readCollation(lease.server, session);
+  const gone = reads && session.diagnostics.lostFor(traits);
+  if (gone) throw new Refused(diagnosticsLost(gone));
+  return lease;
 }
 
 /** A byte that is a syntax error anywhere outside of quotes and comments, and that closes neither. */
@@ -138,4 +143,15 @@ export async function forwardCommand(
   const response = await respond(client, lease, head, listener);
   client.session.ran(traits, response);
   return response;
+}
+
+/** Answers a statement that the pooler has carried out itself, and leaves the diagnostics as a server would. */
+export async function answerWithOk(client: Client): Promise<void> {
+  const { diagnostics } = client.session;
+  await client.lease?.claim();
+  if (client.lease && diagnostics.needsSaving) await clearWarnings(client.lease.server, client.session);
+  diagnostics.replacedWarnings(false);
+  diagnostics.count = 0;
+  diagnostics.rowCount = 0;
+  client.sendOk();
 }

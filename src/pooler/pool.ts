@@ -18,6 +18,7 @@ import {
 import type { Greeting } from './protocol/handshake.ts';
 import type { SqlError } from './protocol/ok-error-and-row-packets.ts';
 import type { Credentials, ServerConnection } from './server-connection.ts';
+import { PROBE_AGAIN_MS } from './session/probe-schedule.ts';
 import type { PoolerSettings } from './settings-from-env.ts';
 
 export interface Holder extends ConnectionHolder {
@@ -205,7 +206,7 @@ export class Pool {
     const now = performance.now();
     await Promise.all(
       [...this.#holders]
-        .filter((one) => (one.idleSince !== undefined || one.isReleasing) && !one.pin(now, true))
+        .filter((one) => (one.idleSince !== undefined || one.isReleasing) && !one.pin(now + PROBE_AGAIN_MS))
         .map((one) => one.release()),
     );
   }

@@ -5,7 +5,7 @@
 import type { Client } from './client-connection.ts';
 import type { Lease } from './connection-lease.ts';
 import { notSupported, tooManyStatements } from './errors.ts';
-import { acquireLeaseForCommand, forwardCommand, Refused, respond } from './forward-command.ts';
+import { acquireLease, acquireLeaseForCommand, forwardCommand, Refused, respond } from './forward-command.ts';
 import { int, packet, Reader } from './protocol/bytes.ts';
 import { COM, FULL_PACKET_BYTES } from './protocol/constants.ts';
 import type { SqlError } from './protocol/ok-error-and-row-packets.ts';
@@ -22,7 +22,7 @@ export async function prepare(client: Client, head: CommandHead): Promise<void> 
   if (session.statements.isFull) throw new Refused(tooManyStatements());
   const sql = head.payload.toString('latin1', 1);
   const reader = new QueryReader(session.dialect).read(sql, head.rest === 0);
-  const lease = await acquireLeaseForCommand(client, reader.traits, false);
+  const lease = await acquireLease(client, reader.traits);
   await relayCommand(head, head.payload, client.wire, lease.server.wire, (piece, isLast) =>
     reader.read(piece.toString('latin1'), isLast),
   );

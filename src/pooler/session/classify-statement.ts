@@ -126,7 +126,7 @@ export class QueryReader implements TokenListener {
     const before = this.#before;
     if (token === '(') this.#depth += 1;
     else if (token === ')') this.#depth -= 1;
-    else if (token === 'select' || token === 'update') this.#readQueryBlock(token);
+    else if (token === 'select' || token === 'update' || token === 'table') this.#readQueryBlock(token);
     else if (token === 'sql_calc_found_rows') found.calculatesFoundRows = true;
     if (before[0] === '(' && !BEFORE_OBJECT.has(before[2])) this.#readCall(before[1], token === ')');
     if (before[0] === '@' || (before[0] === '.' && before[2] === '@')) this.#readVariable(nameIn(token));
@@ -135,10 +135,11 @@ export class QueryReader implements TokenListener {
     this.#readArgument(this.#start[0], token);
   }
 
-  /** Notes a SELECT or UPDATE that is not the statement's first word, but still sets FOUND_ROWS(). */
+  /** Notes a SELECT, TABLE or UPDATE that is not the statement's first word, but still sets FOUND_ROWS(). */
   #readQueryBlock(token: string): void {
     const [verb] = this.#start;
-    const copiesRows = token === 'select' && (verb === 'insert' || verb === 'replace' || verb === 'create');
+    const isInsert = verb === 'insert' || verb === 'replace';
+    const copiesRows = isInsert ? token !== 'update' : verb === 'create' && token === 'select';
     this.#hasSelect ||= this.#depth === 0 && (verb === 'with' || copiesRows);
   }
 

@@ -6,7 +6,7 @@ import type { PinReason } from '../../api/pooler-report.ts';
 import type { Traits } from './classify-statement.ts';
 
 /** The minimum interval between probes. Without it, a busy client would be probed after each statement. */
-const PROBE_AGAIN_MS = 500;
+export const PROBE_AGAIN_MS = 500;
 /** The delay after a failed probe. The account may have been granted access to it by then. */
 const RETRY_PROBE_MS = 3_000;
 /**
@@ -24,15 +24,13 @@ export class ProbeSchedule {
 
   /**
    * Returns the reason for which the session counts as pinned, or undefined if it is time for a probe.
-   * `isUrgent` waives the minimum interval.
+   * `isUrgent` waives the delays, because a change of the primary disconnects a client that counts as pinned.
    */
   pin(now: number, isUrgent: boolean, wouldLoseDiagnostics: boolean): PinReason | undefined {
     const reason = this.#reason;
     const sinceProbe = now - this.#probedAt;
     const isRecent = this.#ranAt !== undefined && now - this.#ranAt < PROTECT_DIAGNOSTICS_MS;
-    // GET_LOCK can fail without an error, and a switchover must not disconnect a client on that suspicion.
-    const isDoubted = this.#mayBeReleased || (isUrgent && reason === 'lock' && !Number.isFinite(sinceProbe));
-    if (wouldLoseDiagnostics && isRecent && !isDoubted) return reason;
+    if (wouldLoseDiagnostics && isRecent && !this.#mayBeReleased && !isUrgent) return reason;
     if (reason === 'no-probe') return sinceProbe < RETRY_PROBE_MS ? reason : undefined;
     return this.#ranAt !== undefined && (isUrgent || sinceProbe >= PROBE_AGAIN_MS) ? undefined : reason;
   }

@@ -106,7 +106,7 @@ export class Session implements Listener {
 
   /**
    * Returns the known reason why the session must stay on its server connection, or undefined if the server
-   * must be queried to find out. `isUrgent` waives the minimum interval between such queries.
+   * must be queried to find out. `isUrgent` waives the delays between such queries.
    */
   pin(now: number, isUrgent = false): PinReason | undefined {
     const held = this.lastingPin ?? this.transaction.hold;

@@ -31,7 +31,9 @@ export class Diagnostics {
   serverRowCount: number | undefined = 0;
   /** The value to give FOUND_ROWS() before the client's next command, if any. It is 0 for a lost value. */
   foundRowsToRestore: number | undefined;
-  isFoundRowsLost = false;
+  /** True once a statement has arrived that will replace the row count and the warnings without reading them. */
+  areObsolete = false;
+  #isFoundRowsLost = false;
   #warnings: 'none' | 'on-server' | 'overwritten' = 'none';
 
   get needsSaving(): boolean {
@@ -49,14 +51,14 @@ export class Diagnostics {
 
   /** True if a statement of the pooler would overwrite a value that may be impossible to restore. */
   get areIrreplaceable(): boolean {
-    return this.rowCount > 0 || this.needsSaving || this.expectsFoundRows;
+    return this.expectsFoundRows || (!this.areObsolete && (this.rowCount > 0 || this.needsSaving));
   }
 
   /** Returns the first diagnostic that the query reads and the server connection does not have. */
   lostFor({ reads }: Traits): Diagnostic | undefined {
     return reads.find((one) => {
       if (one === 'row-count') return this.rowCount !== this.serverRowCount;
-      return one === 'found-rows' ? this.isFoundRowsLost : this.#warnings === 'overwritten';
+      return one === 'found-rows' ? this.#isFoundRowsLost : this.#warnings === 'overwritten';
     });
   }
 
@@ -70,8 +72,8 @@ export class Diagnostics {
   readFoundRows(value: number): void {
     if (this.foundRowsToRestore !== undefined) return;
     // A lost value was replaced with 0, so any other value comes from a later statement of the client.
-    if (value !== 0) this.isFoundRowsLost = !(value <= MAX_FOUND_ROWS);
-    this.foundRowsToRestore = this.isFoundRowsLost ? 0 : value;
+    if (value !== 0) this.#isFoundRowsLost = !(value <= MAX_FOUND_ROWS);
+    this.foundRowsToRestore = this.#isFoundRowsLost ? 0 : value;
   }
 
   /**
@@ -79,6 +81,7 @@ export class Diagnostics {
    * statement.
    */
   ran(traits: Traits | undefined, { error, warnings, hadWarnings, hasRows, rowCount }: Outcome): void {
+    this.areObsolete = false;
     this.count = error ? undefined : warnings;
     this.rowCount = rowCount ?? this.rowCount;
     this.serverRowCount = rowCount ?? this.serverRowCount;
@@ -90,7 +93,7 @@ export class Diagnostics {
     }
     this.expectsFoundRows = traits.calculatesFoundRows;
     const hasSelected = traits.setsFoundRows || (traits.hasCallOrExecute && hasRows);
-    this.isFoundRowsLost &&= !hasSelected || error !== undefined;
+    this.#isFoundRowsLost &&= !hasSelected || error !== undefined;
     const mayHaveKept = traits.keepsWarnings && (hadWarnings || this.needsSaving);
     this.replacedWarnings(mayHaveKept || this.count !== 0);
   }

@@ -1,0 +1,174 @@
+/** The row counts and warnings that outlast a handover, and what a refusal to read the others leaves behind. */
+import assert from 'node:assert/strict';
+import { after, afterEach, before, beforeEach, describe, test } from 'node:test';
+import type { Pooler } from '../../../src/pooler/pooler.ts';
+import { noMysqld, without } from '../support/installation.ts';
+import { PooledServer } from '../support/pooler.ts';
+import { Client, COM, LONG_DATA } from './differential/client.ts';
+import { int } from './differential/wire.ts';
+
+const HANDOVER = Symbol('handover');
+const REFUSED = /^error 1235 #42000 Pooler:/;
+const INSERT = "INSERT INTO t VALUES ('a'), ('b')";
+const LONG = 'x'.repeat(100_000);
+const NUMBERS = Array.from({ length: 1_001 }, (_, index) => `(${index})`).join();
+
+describe('diagnostics behind a pooler', { skip: noMysqld || without('probe', '8.0.0') }, () => {
+  let server: PooledServer;
+  let pooler: Pooler;
+  let client: Client;
+  before(async () => {
+    server = await PooledServer.create();
+    await server.sql(
+      'CREATE DATABASE shop',
+      'CREATE TABLE shop.t (v LONGTEXT)',
+      'CREATE TABLE shop.numbers (n INT PRIMARY KEY)',
+      `INSERT INTO shop.numbers VALUES ${NUMBERS}`,
+      'CREATE VIEW shop.earlier AS SELECT FOUND_ROWS()',
+      "CREATE PROCEDURE shop.ansi() BEGIN SET sql_mode = 'ANSI'; SELECT 1; END",
+    );
+    await server.account('app', 'secret', ['ALL ON shop.*']);
+    pooler = await server.pooler();
+  });
+  beforeEach(async () => {
+    client = await connect();
+    await run('DELETE FROM t');
+  });
+  afterEach(() => client.quit());
+  after(async () => {
+    await pooler?.[Symbol.asyncDispose]();
+    await server?.[Symbol.asyncDispose]();
+  });
+
+  async function connect(database = 'shop'): Promise<Client> {
+    const one = new Client(pooler.sqlPort, { capabilities: ['multiStatements', 'deprecateEof'] });
+    await one.logIn({ user: 'app', password: 'secret', database, collation: 255 });
+    return one;
+  }
+
+  /** Returns the error or the rows of a response, with spaces in place of the lengths of short values. */
+  const shown = ({ lines }: { lines: readonly string[] }): string =>
+    lines
+      .filter((line) => /^(row|error) /.test(line))
+      .map((line) => line.replace(/^row |(%\w\w)+/g, ' ').trim())
+      .join('\n');
+
+  /** Returns the response to the last query. */
+  async function run(...steps: readonly (string | typeof HANDOVER)[]): Promise<string> {
+    let last = '';
+    for (const step of steps)
+      if (step === HANDOVER) await pooler.releaseIdle();
+      else last = shown(await client.query(step));
+    return last;
+  }
+  const prepare = async (sql: string): Promise<number> =>
+    (await client.send(COM.STMT_PREPARE, Buffer.from(sql)).prepared()) ?? assert.fail(sql);
+  const execute = async (id: number): Promise<string> => shown(await client.execute(id, {}));
+
+  test('FOUND_ROWS() is restored up to 1,000, also for a view, and refused beyond', async () => {
+    for (const count of [0, 1, 2, 1_000]) {
+      await run(`SELECT n FROM numbers LIMIT ${count}`, HANDOVER, INSERT, HANDOVER);
+      assert.equal(await run('SELECT * FROM earlier'), `${count}`);
+    }
+    await run('SELECT n FROM numbers', HANDOVER, INSERT, HANDOVER);
+    assert.match(await run('CREATE VIEW w AS SELECT 1; SELECT FOUND_ROWS()'), REFUSED);
+    assert.equal(await run('WITH c AS (SELECT 1) TABLE c', 'SELECT FOUND_ROWS()'), '1');
+    assert.equal(await run('(SELECT n FROM numbers)', 'SELECT FOUND_ROWS()'), '1001');
+  });
+
+  test('FOUND_ROWS() is restored without a database and under unusual settings', async () => {
+    await client.quit();
+    client = await connect('');
+    await run(
+      'SET autocommit = 0, sql_select_limit = 1, sql_safe_updates = 1, character_set_connection = utf16',
+    );
+    await run('SELECT n FROM shop.numbers LIMIT 7', 'COMMIT', HANDOVER);
+    assert.equal(await run('SHOW WARNINGS; SELECT FOUND_ROWS()', HANDOVER), '7');
+    assert.deepEqual(pooler.report().pinned, {});
+  });
+
+  test('ROW_COUNT() is restored unless rows were affected', async () => {
+    assert.equal(await run('DELETE FROM t', HANDOVER, 'SELECT ROW_COUNT()'), '0');
+    assert.equal(await run(HANDOVER, 'SELECT ROW_COUNT()'), '-1');
+    assert.match(await run(INSERT, HANDOVER, 'SELECT ROW_COUNT()'), REFUSED);
+    assert.equal(await run('BEGIN', 'DO missing', HANDOVER, 'SELECT ROW_COUNT(), @@error_count'), '-1 1');
+  });
+
+  test('a thousand warnings follow the client, and are shown as the server does', async () => {
+    const causes = ['INSERT IGNORE INTO numbers TABLE numbers', "SELECT BINARY 'a', missing"];
+    const forms = [
+      'WARNINGS',
+      'WARNINGS LIMIT 1, 2',
+      'WARNINGS LIMIT 1 OFFSET 2',
+      'WARNINGS LIMIT 0',
+      'ERRORS LIMIT 1',
+    ];
+    for (const cause of causes)
+      for (const form of forms) {
+        await run(cause);
+        const { lines } = await client.query(`SHOW ${form}`);
+        await run(HANDOVER);
+        assert.deepEqual((await client.query(`SHOW ${form}`)).lines, lines, form);
+      }
+  });
+
+  test('a read late in a long query is refused without running, and the session goes on', async () => {
+    await run('INSERT IGNORE INTO t VALUES (1 / 0)', HANDOVER);
+    for (const sql of [
+      `DELETE FROM t /* ${LONG} */ WHERE ROW_COUNT() OR '${LONG}'`,
+      `DELETE FROM t WHERE v IS NULL OR '${LONG}' = @@warning_count`,
+      `DELETE FROM t /* ${LONG.repeat(170)} */ WHERE @@\`warning_count\``,
+    ])
+      assert.match(await run(sql), REFUSED);
+    assert.equal(await run('SELECT COUNT(*) FROM t'), '1');
+    assert.equal(await run(INSERT, HANDOVER, `INSERT INTO t VALUES ('${LONG}'); SELECT ROW_COUNT()`), '1');
+  });
+
+  test('a refused execution discards its long data, and the session goes on', async () => {
+    const id = await prepare('SELECT CONCAT(?, ROW_COUNT())');
+    const withData = async (data: string): Promise<string> => {
+      client.send(COM.STMT_SEND_LONG_DATA, int(id, 4), int(0, 2), Buffer.from(data));
+      return shown(await client.execute(id, { values: [LONG_DATA] }));
+    };
+    await run(INSERT, HANDOVER);
+    assert.match(await withData('first'), REFUSED);
+    await run(INSERT);
+    assert.equal(await withData('second'), 'second2');
+  });
+
+  test('statements keep the settings that they were prepared with, and preparing loses no row count', async () => {
+    const sql = `SELECT CONCAT('a' = 'A', "/", ROW_COUNT())`;
+    const ids: number[] = [];
+    for (const collation of ['bin', 'general_ci']) {
+      await run(`SET NAMES utf8mb4 COLLATE utf8mb4_${collation}`, 'CALL ansi()', INSERT);
+      ids.push(await prepare(sql));
+      assert.equal(await run('SELECT ROW_COUNT()'), '2');
+    }
+    await run(HANDOVER);
+    assert.deepEqual(pooler.report().pinned, {});
+    for (const [index, id] of ids.entries()) {
+      await run(INSERT);
+      assert.equal(await execute(id), `${index}/2`);
+    }
+  });
+
+  for (const [pins, releases] of [
+    ['CREATE TEMPORARY TABLE own (a INT)', 'DROP TABLE own'],
+    ["DO GET_LOCK('own', 0)", "DO RELEASE_LOCK('own')"],
+  ] as const)
+    test(`a client keeps its diagnostics after ${pins}, and is shared again afterwards`, async () => {
+      assert.equal(await run(pins, INSERT, HANDOVER, 'SELECT ROW_COUNT()'), '2');
+      assert.equal(await run('TABLE t', HANDOVER, 'SHOW WARNINGS; SELECT FOUND_ROWS()'), '2');
+      assert.equal(await run('DO 1 / 0', HANDOVER, 'SELECT @@warning_count'), '1');
+      const { handovers } = pooler.report();
+      await run(releases, INSERT, HANDOVER);
+      assert.equal(pooler.report().handovers, handovers + 1);
+    });
+
+  test('a KILL that the pooler answers replaces the diagnostics', async () => {
+    const other = await connect();
+    await run(HANDOVER, 'INSERT IGNORE INTO t VALUES (1 / 0)', `KILL QUERY ${other.id}`);
+    assert.equal(await run('SELECT ROW_COUNT(), @@warning_count'), '0 0');
+    await other.quit();
+  });
+});
