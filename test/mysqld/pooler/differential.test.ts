@@ -15,6 +15,14 @@ import { createSchema, POOL_SIZE } from './differential/schema.ts';
 const STATEMENTS = Number(process.env.STATEMENTS ?? 0);
 const KINDS = kindsOf(STATEMENTS > 0);
 const ONLY = Number(process.env.PROGRAM ?? 0);
+/** These make the DDL before each program cheap, as it then creates no files and waits for no disk. */
+const SERVER_OPTIONS = [
+  'innodb_file_per_table=OFF',
+  'innodb_flush_method=nosync',
+  'innodb_doublewrite=OFF',
+  'innodb_stats_persistent=OFF',
+  'innodb_log_writer_threads=OFF',
+];
 
 /** Enough for the statements that were asked for, and for every kind to meet forced handovers. */
 function* chosen(): Generator<Program> {
@@ -36,7 +44,7 @@ test('a pool of two answers as direct connections do', {
 }, async (t) => {
   await using servers = new AsyncDisposableStack();
   const start = async (): Promise<PooledServer> => {
-    const server = servers.use(await PooledServer.create());
+    const server = servers.use(await PooledServer.create(...SERVER_OPTIONS));
     await createSchema(server);
     return server;
   };

@@ -4,7 +4,7 @@
  */
 import { DIAGNOSTICS, inOneQuery, type Statement, statement } from './diagnostics.ts';
 import { type Draw, FAILS, type Line, ROWS, type Scene, scenes } from './scene.ts';
-import { CHARACTER_SETS, Speller, SQL_MODES } from './spelling.ts';
+import { CHARACTER_SETS, NESTED_COMMENT, Speller, SQL_MODES } from './spelling.ts';
 import { PING, query, RESET, setOption, wellFormed } from './steps.ts';
 
 type Family = readonly Statement[];
@@ -18,6 +18,7 @@ const SELECTS: Family = [
     'WITH c AS ( SELECT id FROM t ) SELECT SQL_CALC_FOUND_ROWS id FROM c ORDER BY id LIMIT 1',
     '( SELECT SQL_CALC_FOUND_ROWS id FROM t ) UNION ( SELECT 0 ) ORDER BY id LIMIT 2',
     'SELECT id FROM t WHERE id < 0',
+    'SELECT SQL_CALC_FOUND_ROWS 1 AS a FROM lib.dozen a , lib.dozen b , lib.dozen c LIMIT 1',
     'TABLE t ORDER BY id LIMIT 2',
     'VALUES ROW ( 1 ) , ROW ( 2 )',
   ),
@@ -39,7 +40,7 @@ const WARNERS = family(
 const SETTINGS = family("SET time_zone = '+01:00'", 'SET SESSION group_concat_max_len = 2000');
 const LOOKALIKES = family(
   'SELECT row_count , found_rows , warning_count , diagnostics warnings FROM lib.row_count',
-  'SELECT lib.found_rows ( ) AS a , lib . found_rows ( ) AS <name>',
+  'CALL lib . found_rows ( )',
   'SELECT <string> AS <name> , <string> AS <name>',
   'WITH row_count ( a ) AS ( SELECT 1 ) , found_rows ( b ) AS ( SELECT 2 ) SELECT a FROM row_count',
   'SELECT a FROM ( SELECT 1 ) AS found_rows ( a )',
@@ -62,7 +63,7 @@ const LONG = family('INSERT INTO t ( v ) VALUES ( LENGTH( <long> ) )', 'SELECT <
 
 const ROW_COUNT: Family = [
   'SELECT ROW_COUNT ( ) AS <name>',
-  'SELECT <string> AS <name> , 1--ROW_COUNT() AS b',
+  'SELECT <string> AS <name> , 1--1+ROW_COUNT() AS b',
   'SELECT id FROM t WHERE ROW_COUNT ( ) = 1 AND id = LAST_INSERT_ID ( )',
   'INSERT INTO t ( v ) VALUES ( ROW_COUNT ( ) )',
 ].map((sql) => statement(sql, 'row-count'));
@@ -95,8 +96,10 @@ function drawQuery({ random, pick }: Draw, speller: Speller, families: readonly 
   const statements = families.map((one) => random.pick(one));
   const joined = inOneQuery(statements.map((one) => ({ ...one, sql: speller.spell(one.sql) })));
   const sql = joined.sql + pick('', '', ';', ';\n', '-- the end', '#');
-  // SHOW WARNINGS follows the client if it is the whole query, so the pooler may never refuse it.
-  if (families.length === 1 && families[0] === SHOW_WARNINGS) return query({ ...joined, sql, reads: [] });
+  // SHOW WARNINGS follows the client if it is the whole query, so the pooler may never refuse it. A
+  // nested comment is the exception, because it raises a warning of its own.
+  if (families.length === 1 && families[0] === SHOW_WARNINGS && !sql.includes(NESTED_COMMENT))
+    return query({ ...joined, sql, reads: [] });
   return families.length === 1 ? { ...joined, sql } : wellFormed(query({ ...joined, sql }));
 }
 

@@ -73,7 +73,7 @@ export interface Program {
 /** Endless. Programs with forced handovers go through all kinds before they repeat one, and so do the others. */
 export function* programs(seed: number): Generator<Program> {
   const random = new Random(seed);
-  const [forced, natural] = [cards(random), cards(random)];
+  const [forced, natural] = [cards(random, SCENES), cards(random, SCENES.filter(isRepeated))];
   for (let number = 1; ; number++) {
     const forcesHandovers = number % 4 !== 0;
     const deck = forcesHandovers ? forced : natural;
@@ -83,8 +83,8 @@ export function* programs(seed: number): Generator<Program> {
 }
 
 /** All scenes in a random order, then each in its other protocol, and so on. */
-function* cards(random: Random): Generator<Card, never> {
-  let deck = SCENES.map((scene): Card => ({ scene, protocol: random.pick(PROTOCOLS) }));
+function* cards(random: Random, scenes: readonly Scene[]): Generator<Card, never> {
+  let deck = scenes.map((scene): Card => ({ scene, protocol: random.pick(PROTOCOLS) }));
   for (let round = 0; ; round++) {
     const left = round < PROTOCOLS.length ? [...deck] : deck.flatMap(weighted);
     while (left.length > 0) yield* left.splice(random.below(left.length), 1);
@@ -92,10 +92,10 @@ function* cards(random: Random): Generator<Card, never> {
   }
 }
 
-function weighted(card: Card, _at: number, deck: readonly Card[]): Card[] {
-  if (card.scene.isSlow && deck.some(({ scene }) => !scene.isSlow)) return [];
-  return Array(card.scene.isGenerated ? GENERATED_COPIES : 1).fill(card);
-}
+const isRepeated = (scene: Scene): boolean => !scene.isSlow || SCENES.every(({ isSlow }) => isSlow);
+
+const weighted = (card: Card): Card[] =>
+  isRepeated(card.scene) ? Array(card.scene.isGenerated ? GENERATED_COPIES : 1).fill(card) : [];
 
 interface Playing {
   readonly card: Card;

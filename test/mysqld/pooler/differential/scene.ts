@@ -4,6 +4,8 @@
  * No scene has the known silent differences:
  * - a routine or view that begins by reading its caller's ROW_COUNT(), FOUND_ROWS() or warnings
  * - the affected rows of a CALL whose procedure runs no statement, which are its caller's ROW_COUNT()
+ * - the note for a stored function with a built-in function's name, which a session gets at its first call
+ * - the column type of a prepared -ROW_COUNT(), which depends on the value when it is prepared
  * - CONNECTION_ID() inside a routine
  * - the ids of the greeting and of prepared statements
  * - the session's status counters
@@ -50,7 +52,7 @@ export interface Scene {
   readonly isUninterrupted?: boolean;
   /** Its SQL differs each time, so a long run draws it more often. Only some of its steps are interrupted. */
   readonly isGenerated?: boolean;
-  /** It takes about a second, so a long run draws it only once in each protocol. */
+  /** It takes about a second, so it is drawn only with forced handovers, and once in each protocol. */
   readonly isSlow?: boolean;
 }
 

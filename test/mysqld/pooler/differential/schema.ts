@@ -86,7 +86,8 @@ export async function createSchema(server: PooledServer): Promise<void> {
     ]),
     ...PROCEDURES.map((procedure) => `CREATE PROCEDURE ${procedure}`),
     'CREATE VIEW row_count AS SELECT 1 row_count, 2 found_rows, 3 warning_count, 4 diagnostics',
-    'CREATE FUNCTION lib.found_rows () RETURNS INT RETURN 7',
+    'CREATE PROCEDURE found_rows () DO 0',
+    `CREATE TABLE dozen AS VALUES ${Array(12).fill('ROW(1)')}`,
     ...CLIENTS.map((client) => `CREATE TABLE ${databasesOf(client)[0]}.found_rows (id INT)`),
     'CREATE RESOURCE GROUP slow TYPE = USER',
     `CREATE FUNCTION f_resource_group () RETURNS TEXT RETURN

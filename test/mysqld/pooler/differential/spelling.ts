@@ -23,6 +23,8 @@ export const CHARACTER_SETS = ['utf8mb4', 'utf8mb4', 'latin1', 'gbk'];
 /** The pooler reads this much of a command at once, and streams the rest. */
 export const HEAD_BYTES = 32 * 1024;
 
+export const NESTED_COMMENT = '/* nested */';
+
 /** Texts that would matter to the pooler outside a string, a quoted identifier or a comment. */
 const DECOYS = [
   'ROW_COUNT()',
@@ -81,7 +83,7 @@ export class Speller {
       `#${text}\n`,
       random.pick(['/**/', '/***/', '/*/*/', '/*! */']),
       `/*${random.pick([' ', '\n', 'M!'])}${text} */`,
-      `/*!99999 ${random.pick([decoy, text, `/* nested */ ${decoy}`])} */`,
+      `/*!99999 ${random.pick([decoy, text, `${NESTED_COMMENT} ${decoy}`])} */`,
     ]);
   }
 
