@@ -4,7 +4,10 @@ import type { Client } from './client.ts';
 import { type Draw, INSERT, type Line, ROWS, type Scene, scenes } from './scene.ts';
 import { asRoot, connect, type Seat, step } from './steps.ts';
 
-/** The client takes a lock and dies after `lastAct`. Root's wait for that lock ends with the session. */
+const untilTrue = (root: Client, what: string, sql: string): Promise<unknown> =>
+  eventually(what, 20, async () => (await root.query(sql)).lines.includes('row %011'), { pauseMs: () => 10 });
+
+/** The client takes a lock and dies after `lastAct`. The lock is free once its session has ended. */
 const dying = (
   { name, driver, login, pick }: Draw,
   lastAct: (client: Client, seat: Seat) => Promise<unknown>,
@@ -15,7 +18,8 @@ const dying = (
   step('it dies', async (client, seat) => {
     await lastAct(client, seat);
     client.wire.destroy();
-    return seat.root.query(`SELECT GET_LOCK('${name}', 20), RELEASE_ALL_LOCKS()`);
+    await untilTrue(seat.root, 'its lock is released', `SELECT IS_FREE_LOCK('${name}')`);
+    return seat.root.query('DO RELEASE_ALL_LOCKS()');
   }),
   connect(driver, login),
   ROWS,
@@ -24,7 +28,7 @@ const dying = (
 async function waitForLock(client: Client, { root }: Seat): Promise<void> {
   client.sendQuery("DO GET_LOCK('leader', 60)");
   const waits = "SELECT 1 FROM information_schema.PROCESSLIST WHERE STATE = 'User lock'";
-  await eventually('it waits', 30, async () => (await root.query(waits)).lines.includes('row %011'));
+  await untilTrue(root, 'it waits', waits);
 }
 
 export const DEATH_SCENES: readonly Scene[] = [
