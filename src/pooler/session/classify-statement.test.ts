@@ -52,7 +52,7 @@ test('SHOW WARNINGS is recognised only as the whole query', () => {
   for (const sql of ['--\nSHOW WARNINGS --', '/*!show*/ warnings ; ', '# a\nSHOW/**/WARNINGS LIMIT 1, 2'])
     assert.ok(traitsOf(sql).showWarnings, sql);
   const others = ['--\nDO 1;\nSHOW WARNINGS', ';SHOW WARNINGS', 'SHOW `warnings`'];
-  const endings = ['; -- a', '; DO 1', ' /*', " '", ' LIMIT 1,2,3', " LIMIT '1'"];
+  const endings = ['; -- a', '; DO 1', ' /*', ' /*!99999 /**/ */', " '", ' LIMIT 1,2,3', " LIMIT '1'"];
   for (const sql of [...others, ...endings.map((ending) => `SHOW WARNINGS${ending}`)])
     assert.equal(traitsOf(sql).showWarnings, undefined, sql);
 });

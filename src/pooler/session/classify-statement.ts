@@ -88,10 +88,12 @@ export class QueryReader implements TokenListener {
     this.#tokenizer.read(chunk, isLast);
     if (!isLast) return this;
     this.#endStatement();
-    const { comments, isUnclosed } = this.#tokenizer;
+    const { comments, isUnclosed, hasDeprecatedComment } = this.#tokenizer;
     // The server answers a comment after the semicolon as a further statement.
     if (this.#statements === 1 && this.#first?.comments === comments && !isUnclosed)
       Object.assign(this.#found, knownStatement(this.#first.start));
+    // The server would list the warning about the comment too.
+    if (hasDeprecatedComment) this.#found.showWarnings = undefined;
     return this;
   }
 

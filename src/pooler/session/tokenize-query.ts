@@ -54,6 +54,8 @@ function matchAt(pattern: RegExp, text: string, at: number): RegExpExecArray | n
 export class Tokenizer {
   /** The number of comments so far. */
   comments = 0;
+  /** True after a form of version comment for which the server raises a warning. */
+  hasDeprecatedComment = false;
   readonly #dialect: Dialect;
   readonly #listener: TokenListener;
   /** The delimiter that ends the current string, name or comment, or '' outside of one. */
@@ -137,6 +139,7 @@ export class Tokenizer {
     const [opener, version] = matchAt(COMMENT, text, at) ?? [];
     if (!opener) return this.#emit(text.charAt(at), at + 1);
     this.comments += 1;
+    if (version && text.charAt(at + opener.length).trim()) this.hasDeprecatedComment = true;
     const isRun = Number(version) <= this.#dialect.version;
     if (version !== undefined) this.#versionComment = isRun ? 'run' : 'skipped';
     if (!isRun) this.#closer = opener.startsWith('/') ? '*/' : '\n';
@@ -151,6 +154,7 @@ export class Tokenizer {
         ? (matchAt(COMMENT_DELIMITER, text, from)?.index ?? -1)
         : text.indexOf(closer, from);
     if (at < 0) return this.#hold(text, text.length - 1);
+    this.hasDeprecatedComment ||= state === 'nested';
     if (state === 'nested') this.#versionComment = 'skipped';
     if (state === 'skipped') this.#versionComment = text[at] === '/' ? 'nested' : undefined;
     if (state === 'run' || !this.#versionComment) this.#closer = '';
