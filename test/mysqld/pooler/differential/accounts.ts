@@ -1,18 +1,17 @@
 /** Scenes of what must not pass from one client to the next, and of a password that changes. */
 import assert from 'node:assert/strict';
 import { PROBE } from '../../../../src/mysql/pooler/procedure-names.ts';
-import { Client } from './client.ts';
+import { Client, type Login } from './client.ts';
 import { type Draw, type Line, type Scene, SESSION, scenes, ways } from './scene.ts';
-import { ACCOUNTS, POOL_SIZE, STRANGER } from './schema.ts';
-import { asRoot, connect, query, RESET, type Step } from './steps.ts';
+import { POOL_SIZE, STRANGER } from './schema.ts';
+import { asRoot, atOnce, connect, query, RESET, type Step } from './steps.ts';
 
 /** The server keeps both of these over COM_RESET_CONNECTION and COM_CHANGE_USER. */
 const TRACES = 'SELECT QUERY FROM information_schema.OPTIMIZER_TRACE';
 const GROUP = 'SELECT lib.f_resource_group()';
 
 /** New clients of one account take all server connections at once, and read what is left on them. */
-function visitors({ driver, login, pick }: Draw): Step {
-  const account = pick<{ user: string; password: string }>(login, STRANGER, pick(...ACCOUNTS));
+function visitors({ driver, login }: Draw, account: Pick<Login, 'user' | 'password'>): Step {
   return {
     label: `new clients of ${account.user} read their traces, resource group and session`,
     run: async ({ port }) => {
@@ -20,7 +19,10 @@ function visitors({ driver, login, pick }: Draw): Step {
       const lines: string[] = [];
       for (const client of clients) {
         await client.logIn({ ...login, ...account, database: '' });
-        for (const sql of ['BEGIN', TRACES, GROUP, SESSION]) lines.push(...(await client.query(sql)).lines);
+        for (const sql of ['BEGIN', TRACES, GROUP, SESSION])
+          lines.push(
+            `${account.user}: ${(await client.query(sql)).lines.filter((line) => !line.startsWith('column'))}`,
+          );
       }
       await Promise.all(clients.map((client) => client.quit()));
       return { lines, tracked: [] };
@@ -63,7 +65,8 @@ const LEFTOVERS = ways(
       GROUP,
     ]),
   },
-  (draw) => [visitors(draw)],
+  // The same account comes first, because the pooler closes its connections to make room for another one.
+  (draw) => [atOnce(visitors(draw, draw.login), visitors(draw, STRANGER))],
 );
 
 /**

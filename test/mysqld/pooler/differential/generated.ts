@@ -94,7 +94,8 @@ const isDrawn = (part: Part): part is readonly Family[] => Array.isArray(part);
 
 function drawQuery({ random, pick }: Draw, speller: Speller, families: readonly Family[]): Line {
   const statements = families.map((one) => random.pick(one));
-  const joined = inOneQuery(statements.map((one) => ({ ...one, sql: speller.spell(one.sql) })));
+  const style = pick('spell', 'spell', 'asLine');
+  const joined = inOneQuery(statements.map((one) => ({ ...one, sql: speller[style](one.sql) })));
   const sql = joined.sql + pick('', '', ';', ';\n', '-- the end', '#');
   // SHOW WARNINGS follows the client if it is the whole query, so the pooler may never refuse it. A
   // nested comment is the exception, because it raises a warning of its own.

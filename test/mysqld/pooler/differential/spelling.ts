@@ -66,12 +66,18 @@ export class Speller {
     const density = random.pick([0, 0.1, 0.5]);
     const words = template
       .split(' ')
-      .map((word) => this.#word(word, density) + (random.chance(density) ? this.gap() : ' '));
-    return (random.chance(0.5) ? this.gap() : '') + words.join('');
+      .map((word) => this.#word(word, density) + (random.chance(density) ? this.#gap() : ' '));
+    return (random.chance(0.5) ? this.#gap() : '') + words.join('');
+  }
+
+  /** Spells a statement as a file of SQL has it: on a line of its own, maybe below a line of comment. */
+  asLine(template: string): string {
+    const words = template.split(' ').map((word) => this.#word(word, 0));
+    return `\n${this.#random.pick(['', '', '--\n', '--\n', '#\n', '-- a comment\n'])}${words.join(' ')}`;
   }
 
   /** Returns white space or a comment that the server skips. */
-  gap(): string {
+  #gap(): string {
     const random = this.#random;
     const decoy = random.pick(DECOYS);
     const text = random.pick(['', "'", '"', '`', '\\', '#', '-- ']) + decoy;
