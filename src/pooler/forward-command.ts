@@ -57,7 +57,7 @@ export async function acquireLease(client: Client, traits?: Traits): Promise<Lea
 
 /**
  * Gets a server connection for a command. `traits` describes the SQL that the command runs, if any. Throws
- * Refused if the wait fails, or if the SQL reads a value that the pooler has overwritten, such as ROW_COUNT().
+ * Refused if the wait fails, or if the SQL reads a diagnostic that the pooler has overwritten.
  */
 export async function acquireLeaseForCommand(client: Client, traits: Traits | undefined): Promise<Lease> {
   if (!traits) return acquireLease(client);
@@ -145,7 +145,7 @@ export async function forwardCommand(
   return response;
 }
 
-/** Answers a statement that the pooler has carried out itself, and leaves the diagnostics as a server would. */
+/** Answers a statement that the pooler has carried out, and leaves the diagnostics as a server would. */
 export async function answerWithOk(client: Client): Promise<void> {
   const { diagnostics } = client.session;
   await client.lease?.claim();

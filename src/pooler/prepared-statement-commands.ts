@@ -62,7 +62,7 @@ export async function useStatement(client: Client, head: CommandHead): Promise<v
   }
 }
 
-/** Discards a statement's long data and cursor on the server, as the execution that was refused would have. */
+/** Discards a statement's long data and cursor on the server, as the refused execution would have. */
 async function resetRefused({ server, session }: Lease, statement: Statement): Promise<void> {
   if (statement.serverId === undefined || !session.statements.isTied(statement)) return;
   const reset = Buffer.concat([int(1, COM.RESET_STATEMENT), int(4, statement.serverId)]);

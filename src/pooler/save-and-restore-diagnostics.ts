@@ -29,7 +29,7 @@ export async function runSavingWarnings(
   return replies;
 }
 
-/** Clears the warnings on the server. Unlike DO 0, a query that is only a comment leaves FOUND_ROWS() alone. */
+/** Clears the warnings on the server. Unlike DO 0, a mere comment leaves FOUND_ROWS() alone. */
 export async function clearWarnings(server: ServerConnection, session: Session): Promise<void> {
   session.diagnostics.overwritten();
   await server.run([server.query('/* clear warnings */')], { ended: (ending) => session.ended(ending) });

@@ -29,7 +29,7 @@ class Findings {
   maySetSavepoint = false;
   /** True if the query has a CALL or EXECUTE, and so runs statements that its text does not show. */
   hasCallOrExecute = false;
-  /** True if a driver sets up its session or cancels a query with this. It may use the reserved connection. */
+  /** True if the query sets up a session or cancels a query. It may use the reserved connection. */
   isControl = false;
   /** These three are set only if the whole query is exactly that one statement. */
   kill: KnownStatement['kill'];

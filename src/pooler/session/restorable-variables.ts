@@ -95,7 +95,7 @@ export function literalOf(value: string | null | undefined): string | undefined 
   return /^\d+(\.\d+)?$/.test(value) ? value : `'${value}'`;
 }
 
-/** Returns the context after the tracker has reported a variable. An unchanged context stays the same object. */
+/** Returns the context after the tracker has reported a variable. If unchanged, it is the same object. */
 export function withVariable(context: Context, name: string, value: string): Context {
   if (name === 'character_set_connection') return { ...context, collation: { literal: undefined } };
   const literal = affectsPreparing(name) && literalOf(value);

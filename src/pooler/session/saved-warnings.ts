@@ -20,7 +20,7 @@ export function savedWarnings(response: Buffer, rows: number): SavedWarnings | u
   return packets.length <= MAX_COMPRESSED_BYTES ? { packets, rows } : undefined;
 }
 
-/** True for a row of the level Error. Its text has zero bytes if character_set_results is UTF-16 or UTF-32. */
+/** True for a row of the level Error. Its text has NUL bytes if results are in UTF-16 or UTF-32. */
 const isError = (row: Buffer): boolean => parseRow(row)[0]?.replaceAll('\0', '') === 'Error';
 
 /** Returns the payloads of the response to the statement. */

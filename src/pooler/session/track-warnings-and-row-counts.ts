@@ -31,7 +31,7 @@ export class Diagnostics {
   serverRowCount: number | undefined = 0;
   /** The value to give FOUND_ROWS() before the client's next command, if any. It is 0 for a lost value. */
   foundRowsToRestore: number | undefined;
-  /** True once a statement has arrived that will replace the row count and the warnings without reading them. */
+  /** True once a statement has arrived that will replace the row count and the warnings unread. */
   areObsolete = false;
   #isFoundRowsLost = false;
   #warnings: 'none' | 'on-server' | 'overwritten' = 'none';

@@ -1,4 +1,4 @@
-/** The row counts and warnings that outlast a handover, and what a refusal to read the others leaves behind. */
+/** The row counts and warnings that outlast a handover, and the refusal to read the others. */
 import assert from 'node:assert/strict';
 import { after, afterEach, before, beforeEach, describe, test } from 'node:test';
 import type { Pooler } from '../../../src/pooler/pooler.ts';
