@@ -97,13 +97,12 @@ export class Client {
 
   /** Starts with fresh session state after the server has executed COM_RESET_CONNECTION. */
   async resetSession(lease: Lease): Promise<void> {
-    const { role, lastingPin } = this.session;
+    const { role, permanentPin } = this.session;
     lease.session = this.#newSession();
     await this.#begin(lease.server);
-    // Carry over the active role, and the `role` pin that keeps a session with a resource group on its server
-    // connection. COM_RESET_CONNECTION resets neither the role nor the resource group.
+    // COM_RESET_CONNECTION leaves the active role in place.
     this.session.role = role;
-    if (lastingPin === 'role') this.session.lastingPin = lastingPin;
+    this.session.permanentPin = permanentPin;
   }
 
   /**

@@ -3,6 +3,7 @@
  * to the pool or the client disconnects.
  */
 import type { PinReason } from '../api/pooler-report.ts';
+import { detectPermanentState } from './detect-permanent-state.ts';
 import { INTERNAL_TIMEOUT_MS } from './open-and-reuse-connections.ts';
 import type { Slot } from './pool/fair-wait-queue.ts';
 import type { Granted, Holder, Pool } from './pool.ts';
@@ -109,8 +110,11 @@ export class Lease implements Holder {
     this.isOver = true;
     const { server, session } = this;
     server.onClose = undefined;
-    if (!wasBusy && !session.lastingPin && (await this.#reset()))
-      return this.#pool.takeBack(this, server, false);
+    const isReusable =
+      !wasBusy &&
+      !session.lastingPin &&
+      (await server.within(INTERNAL_TIMEOUT_MS, this.#reset()).catch(() => false));
+    if (isReusable) return this.#pool.takeBack(this, server, false);
     this.#pool.discard(this, server);
     if (!wasBusy) return server.quit(INTERNAL_TIMEOUT_MS);
     server.wire.closeSendingSide();
@@ -140,13 +144,13 @@ export class Lease implements Holder {
   }
 
   /**
-   * Resets the server session for the next client. Returns false if that failed and the connection must not
-   * be reused.
+   * Resets the server session for the next client. Returns false if the connection must not be reused.
    */
   async #reset(): Promise<boolean> {
-    const { server } = this;
-    const commands = [command(COM.RESET_CONNECTION), server.query(NO_ROLE)];
-    const replies = await server.within(INTERNAL_TIMEOUT_MS, server.run(commands)).catch(() => undefined);
-    return replies?.every(({ response }) => !response.error) ?? false;
+    const { server, session } = this;
+    await detectPermanentState(server, session);
+    if (session.permanentPin) return false;
+    const replies = await server.run([command(COM.RESET_CONNECTION), server.query(NO_ROLE)]);
+    return replies.every(({ response }) => !response.error);
   }
 }

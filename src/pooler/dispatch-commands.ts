@@ -1,6 +1,7 @@
 /** Reads the commands of a client that has logged in, and dispatches each to its handler. */
 import type { Client } from './client-connection.ts';
 import type { Clients } from './client-ids-and-kill.ts';
+import { detectPermanentState } from './detect-permanent-state.ts';
 import { tooManyLongStatements, unknownCommand } from './errors.ts';
 import { acquireLeaseForCommand, forwardCommand, forwardQuery, Refused } from './forward-command.ts';
 import { closeStatement, prepare, sendLongData, useStatement } from './prepared-statement-commands.ts';
@@ -88,6 +89,7 @@ const forward: Handler = async (client, head) => {
   const [code = 0, option] = head.payload;
   if (!SHAPES.has(code)) throw new Refused(unknownCommand());
   const lease = await acquireLeaseForCommand(client, undefined);
+  if (code === COM.RESET_CONNECTION) await detectPermanentState(lease.server, lease.session);
   const { error } = await forwardCommand(client, lease, head, head.payload);
   if (!error && code === COM.RESET_CONNECTION) await client.resetSession(lease);
   if (error || code !== COM.SET_OPTION) return;

@@ -5,6 +5,7 @@
  */
 import { PIN_REASONS, type PinReason } from '../api/pooler-report.ts';
 import { PROBE } from '../mysql/pooler/procedure-names.ts';
+import { detectPermanentState } from './detect-permanent-state.ts';
 import { needsTls, notSupported } from './errors.ts';
 import { command } from './protocol/commands.ts';
 import { COM } from './protocol/constants.ts';
@@ -135,9 +136,9 @@ export async function probe(server: ServerConnection, session: Session): Promise
   // it, so read the variables again.
   if (session.carried !== carried)
     replies.splice(0, 1, ...(await server.run([select(server, AT_PROBE, session)])));
-  return firstError(replies)
-    ? 'no-probe'
-    : (session.lastingPin ?? transaction.hold ?? verdict(session, replies));
+  if (firstError(replies)) return 'no-probe';
+  await detectPermanentState(server, session);
+  return session.permanentPin ?? session.lastingPin ?? transaction.hold ?? verdict(session, replies);
 }
 
 /** Removes the tracker's report of a variable that the pooler has set to its own value. */

@@ -121,6 +121,16 @@ test('any bytes are parsed or refused as a protocol error', () => {
   );
 });
 
+test('query attributes of the types INT24 and YEAR have a length, as the server expects', () => {
+  for (const type of [9, 13]) {
+    const attributes = [1, 1, 0, 1, type, 0, 0, 5, ...Buffer.from('02026')];
+    assert.equal(
+      sqlIn(Buffer.from([3, ...attributes, ...Buffer.from('DO 1')]), CLIENT.QUERY_ATTRIBUTES),
+      'DO 1',
+    );
+  }
+});
+
 test('the SQL of a query begins after its attributes', () => {
   const attributes = '\x03\x01\x02\x01\xfd\x00\x01a\x08\x00\x01b\x08\x00\x01c\x02hi12345678';
   assert.equal(sqlIn(raw(`\x03${attributes}SELECT 1`), CLIENT.QUERY_ATTRIBUTES), 'SELECT 1');

@@ -65,6 +65,10 @@ export class Session implements Listener {
   tracking: Tracking | undefined;
   /** The reason, if any, why the session must stay on its server connection until it is reset. */
   lastingPin: PinReason | undefined;
+  /** The reason, if any, that also applies after a reset (`detect-permanent-state.ts`). */
+  permanentPin: PinReason | undefined;
+  /** True if a CALL or EXECUTE has run since the last check for a resource group. */
+  hasUncheckedCall = false;
   readonly #seesTrackers: boolean;
   /**
    * The session state changes (session_track_*) to add to the client's next OK packet. Error and EOF packets
@@ -109,7 +113,7 @@ export class Session implements Listener {
    * must be queried to find out. `isUrgent` waives the delays between such queries.
    */
   pin(now: number, isUrgent = false): PinReason | undefined {
-    const held = this.lastingPin ?? this.transaction.hold;
+    const held = this.permanentPin ?? this.lastingPin ?? this.transaction.hold;
     if (held) return held;
     if (this.statements.pins) return 'prepared-statement';
     return this.#probes.pin(now, isUrgent, this.diagnostics.areIrreplaceable);
@@ -137,10 +141,10 @@ export class Session implements Listener {
    * Updates the session from a statement's text, before the response is read. For example, a call of
    * CONNECTION_ID() ties the session to its server connection.
    */
-  begins({ pin, namesTrackers }: Traits): void {
-    // Keep the first reason that ties the session to its connection, except that `role` (from SET RESOURCE
-    // GROUP) replaces any other. It is the only one that still applies after COM_RESET_CONNECTION.
-    this.lastingPin = pin === 'role' ? pin : (this.lastingPin ?? pin);
+  begins({ pin, namesTrackers, hasCallOrExecute }: Traits): void {
+    if (pin === 'role') this.permanentPin = pin;
+    this.lastingPin ??= pin;
+    this.hasUncheckedCall ||= hasCallOrExecute;
     if (namesTrackers) this.tracking = undefined;
   }
 
@@ -197,6 +201,7 @@ export class Session implements Listener {
   #changed(variable: string, value: string): void {
     this.context = withVariable(this.context, variable, value);
     const names = variablesToRestoreFor(variable);
+    if (variable === 'optimizer_trace') this.permanentPin ??= 'system-variable';
     if (!names) this.lastingPin ??= 'system-variable';
     for (const name of names ?? []) {
       if (!this.carried.includes(name)) this.carried = inRestoreOrder([...this.carried, name]);

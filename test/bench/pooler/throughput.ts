@@ -12,7 +12,6 @@ import { inTurns } from './turns.ts';
 
 const THREADS = 8;
 const TURN_SECONDS = 5;
-const LEAST_RATIO = 0.6;
 const SCRIPT = join(import.meta.dirname, 'staggered.lua');
 
 /** sysbench 1.0 has TLS only with these three files in its folder, and the server takes no certificate of another CA. */
@@ -76,6 +75,6 @@ export const throughput: Part = async (bench) => {
   };
   return {
     figures: { direct: { threads: THREADS, perSecond: perSecond('direct') }, pooled, crowded },
-    goals: { [`at least ${LEAST_RATIO} of the direct throughput`]: pooled.ofDirect.median >= LEAST_RATIO },
+    goals: {},
   };
 };

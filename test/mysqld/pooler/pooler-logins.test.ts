@@ -223,6 +223,26 @@ describe('logins through the pooler', { skip: noMysqld || without('probe', '8.0.
     assert.deepEqual(await groups(), ['USR_default']);
   });
 
+  test('a trace, or the resource group that a procedure has set, reaches no other client of the account', async () => {
+    await bench.server.sql(
+      'CREATE RESOURCE GROUP called TYPE = USER',
+      'CREATE PROCEDURE shop.join_group() SET RESOURCE GROUP called',
+      'CREATE VIEW shop.own_group AS SELECT RESOURCE_GROUP g FROM performance_schema.threads WHERE THREAD_ID = PS_CURRENT_THREAD_ID()',
+    );
+    const STATE = "SELECT CONCAT(g, ' ', EXISTS (TABLE information_schema.OPTIMIZER_TRACE)) FROM own_group";
+    const pooler = await bench.pooler({ serverConnections: 1 });
+    for (const sql of ["SET optimizer_trace = 'enabled=on'", 'CALL join_group()'])
+      for (const next of ['reset', 'handover', 'quit']) {
+        const client = await bench.connect(pooler);
+        await client.query(sql);
+        await client.query("SELECT 'secret'");
+        if (next === 'reset') await client.reset();
+        if (next !== 'quit') await pooler.releaseIdle();
+        await client.end();
+        assert.equal(await value(await bench.connect(pooler), STATE), 'USR_default 0', `${sql}, ${next}`);
+      }
+  });
+
   test('a default role follows the connection neither to another account nor past its removal', async () => {
     for (const name of ['with_role', 'without_role']) await bench.account(name);
     await bench.server.sql(
