@@ -10,10 +10,15 @@ export const PROBE_AGAIN_MS = 500;
 /** The delay after a failed probe. The account may have been granted access to it by then. */
 const RETRY_PROBE_MS = 3_000;
 /**
- * How long after a statement its diagnostics keep a probe away. There is a limit, because a routine may have
+ * How long after a statement its diagnostics keep a probe away. There is a limit, because a function may have
  * ended the pin unnoticed, and an idle client would then hold its connection for ever.
  */
 const PROTECT_DIAGNOSTICS_MS = 60_000;
+/**
+ * The limit if the pin is in doubt, because GET_LOCK may have returned 0 or a procedure may have ended it.
+ * Further statements do not extend it.
+ */
+const PROTECT_IN_DOUBT_MS = 2_000;
 
 export class ProbeSchedule {
   #reason: PinReason | undefined;
@@ -21,6 +26,7 @@ export class ProbeSchedule {
   /** When the client's last statement ended, or undefined if it has run none since the probe. */
   #ranAt: number | undefined;
   #mayBeReleased = false;
+  #inDoubtSince: number | undefined;
 
   /**
    * Returns the reason for which the session counts as pinned, or undefined if it is time for a probe.
@@ -30,7 +36,8 @@ export class ProbeSchedule {
     const reason = this.#reason;
     const sinceProbe = now - this.#probedAt;
     const isRecent = this.#ranAt !== undefined && now - this.#ranAt < PROTECT_DIAGNOSTICS_MS;
-    if (wouldLoseDiagnostics && isRecent && !this.#mayBeReleased && !isUrgent) return reason;
+    const isTrusted = !this.#mayBeReleased && now - (this.#inDoubtSince ?? now) < PROTECT_IN_DOUBT_MS;
+    if (wouldLoseDiagnostics && isRecent && isTrusted && !isUrgent) return reason;
     if (reason === 'no-probe') return sinceProbe < RETRY_PROBE_MS ? reason : undefined;
     return this.#ranAt !== undefined && (isUrgent || sinceProbe >= PROBE_AGAIN_MS) ? undefined : reason;
   }
@@ -39,15 +46,17 @@ export class ProbeSchedule {
     this.#reason = reason;
     this.#probedAt = reason ? at : Number.NEGATIVE_INFINITY;
     this.#ranAt = undefined;
+    this.#inDoubtSince = undefined;
     this.#mayBeReleased = false;
   }
 
-  ran({ creates, mayRelease }: Traits, hasFailed: boolean, now: number): void {
+  ran({ creates, mayRelease, hasCallOrExecute }: Traits, hasFailed: boolean, now: number): void {
     this.#ranAt = now;
     if (creates && !hasFailed) {
       this.#reason ??= creates;
       this.#mayBeReleased = false;
     }
+    if (this.#reason && (creates === 'lock' || hasCallOrExecute)) this.#inDoubtSince ??= now;
     this.#mayBeReleased ||= mayRelease;
   }
 }

@@ -144,6 +144,7 @@ export class Session implements Listener {
   begins({ pin, namesTrackers, hasCallOrExecute }: Traits): void {
     if (pin === 'role') this.permanentPin = pin;
     this.lastingPin ??= pin;
+    this.diagnostics.begins();
     this.hasUncheckedCall ||= hasCallOrExecute;
     if (namesTrackers) this.tracking = undefined;
   }

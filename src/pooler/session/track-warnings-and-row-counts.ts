@@ -62,6 +62,12 @@ export class Diagnostics {
     });
   }
 
+  /** Records that a statement is running, so that its predecessor's diagnostics need no more protection. */
+  begins(): void {
+    this.areObsolete = true;
+    this.expectsFoundRows = false;
+  }
+
   /** Records that the pooler's own statements have replaced the row count and the warnings. */
   overwritten(): void {
     this.serverRowCount = undefined;
