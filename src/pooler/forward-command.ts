@@ -71,8 +71,12 @@ export async function acquireLeaseForCommand(client: Client, traits: Traits | un
   return lease;
 }
 
-/** A byte that is a syntax error anywhere outside of quotes and comments, and that closes neither. */
-const INVALID_BYTE = 0x01;
+/**
+ * Text that is a syntax error wherever it begins, even if the query has changed sql_mode and the pooler has
+ * misread its quotes. It leaves a string or a block comment unclosed. Its line break ends a line comment,
+ * which would otherwise swallow the rest of the statement and let the beginning run.
+ */
+const INVALID_SQL = '\x01\n\x01';
 
 /**
  * Forwards a COM_QUERY whose first part `reader` has read, and relays the response.
@@ -86,9 +90,9 @@ export async function forwardQuery(client: Client, head: CommandHead, reader: Qu
   const { session, server } = lease;
   let lost: Diagnostic | undefined;
   await relayCommand(head, head.payload, client.wire, server.wire, (piece, isLast) => {
-    if (lost) return void piece.fill(INVALID_BYTE);
+    if (lost) return void piece.fill(INVALID_SQL);
     lost = session.diagnostics.lostFor(reader.read(piece.toString('latin1'), isLast).traits);
-    if (lost) piece.fill(INVALID_BYTE, reader.readAt[lost]);
+    if (lost) piece.fill(INVALID_SQL, reader.readAt[lost]);
   });
   session.begins(reader.traits);
   const listener = lost ? listening(session, { syntaxError: diagnosticsLost(lost) }) : session;

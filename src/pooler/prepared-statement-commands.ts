@@ -11,7 +11,7 @@ import { COM, FULL_PACKET_BYTES } from './protocol/constants.ts';
 import type { SqlError } from './protocol/ok-error-and-row-packets.ts';
 import { type CommandHead, relayCommand, relayRest } from './relay-packets.ts';
 import { clearWarnings, restoreDiagnostics, runSavingWarnings } from './save-and-restore-diagnostics.ts';
-import { prepareAgain } from './save-and-restore-session.ts';
+import { prepareAgain, readTrackers } from './save-and-restore-session.ts';
 import { QueryReader } from './session/classify-statement.ts';
 import { type Statement, withRecordedTypes } from './session/prepared-statements.ts';
 
@@ -23,6 +23,8 @@ export async function prepare(client: Client, head: CommandHead): Promise<void> 
   const sql = head.payload.toString('latin1', 1);
   const reader = new QueryReader(session.dialect).read(sql, head.rest === 0);
   const lease = await acquireLease(client, reader.traits);
+  // A routine may have changed a variable before it failed, and the statement must remember the new value.
+  if (session.transaction.needsPing) await readTrackers(lease.server, session);
   await relayCommand(head, head.payload, client.wire, lease.server.wire, (piece, isLast) =>
     reader.read(piece.toString('latin1'), isLast),
   );

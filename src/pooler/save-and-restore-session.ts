@@ -109,17 +109,20 @@ export async function startSessionTracking(
   return Number(limit ?? 0);
 }
 
+/** Fetches the status flags and tracker reports that an error packet could not carry. */
+export async function readTrackers(server: ServerConnection, session: Session): Promise<void> {
+  const [ping] = await server.run([command(COM.PING)], { ended: (ending) => session.ended(ending) });
+  session.diagnostics.serverRowCount = 0;
+  session.diagnostics.count ??= ping?.response.warnings;
+}
+
 /**
  * Checks whether a session can leave its server connection. Returns the reason why it must stay, or undefined
  * once `session` holds all the state needed to restore it elsewhere.
  */
 export async function probe(server: ServerConnection, session: Session): Promise<PinReason | undefined> {
   const { transaction, diagnostics } = session;
-  if (transaction.needsPing) {
-    const [ping] = await server.run([command(COM.PING)], { ended: (ending) => session.ended(ending) });
-    diagnostics.serverRowCount = 0;
-    diagnostics.count ??= ping?.response.warnings;
-  }
+  if (transaction.needsPing) await readTrackers(server, session);
   const known = session.lastingPin ?? transaction.hold;
   if (known) return known;
 
@@ -218,6 +221,7 @@ export async function prepareAgain(
   session: Session,
   statement: Statement,
 ): Promise<SqlError | undefined> {
+  if (session.transaction.needsPing) await readTrackers(server, session);
   if (!session.context.collation.literal) await readCollation(server, session);
   const then = statement.context;
   const now = session.context;

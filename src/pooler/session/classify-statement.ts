@@ -47,6 +47,8 @@ const START_TOKENS = 24;
 const BEFORE_OBJECT = words('. into insert replace ignore low_priority delayed call');
 const SETS_FOUND_ROWS = words('select ( table values do update');
 const SHOWN_BY_SELECT = words('tables databases schemas columns fields index keys variables collation');
+const MAY_RELEASE = words('drop deallocate unlock handler');
+const FLOW_CONTROL = words('if case loop while repeat');
 const SETS_COLLATION = words('names character charset character_set_connection collation_connection');
 
 /** Reads one query, whole or in chunks. */
@@ -57,6 +59,7 @@ export class QueryReader implements TokenListener {
   /** The offset at which each read of a diagnostic was recognised, in the chunk that was then being read. */
   readonly readAt: Partial<Record<Diagnostic, number>> = {};
   #at = 0;
+  #isStreamed = false;
   #statements = 0;
   #start: string[] = [];
   /** The four tokens before the current one, the nearest first. */
@@ -67,6 +70,8 @@ export class QueryReader implements TokenListener {
   #defines: ReturnType<typeof objectDefinedBy>;
   /** The findings up to the latest definition of a stored program. */
   #beforeProgram: Findings | undefined;
+  /** The number of a stored program's BEGIN blocks that have not ended. */
+  #openBlocks = 0;
   /** The first statement, and the number of comments up to its end. */
   #first: { readonly start: readonly string[]; readonly comments: number } | undefined;
 
@@ -85,6 +90,7 @@ export class QueryReader implements TokenListener {
   }
 
   read(chunk: string, isLast: boolean): this {
+    this.#isStreamed ||= !isLast;
     this.#tokenizer.read(chunk, isLast);
     if (!isLast) return this;
     this.#endStatement();
@@ -100,6 +106,7 @@ export class QueryReader implements TokenListener {
   token(token: string, at: number): void {
     const before = this.#before;
     this.#at = at;
+    if (this.#isStreamed && (this.#beforeProgram || this.#defines === 'program')) this.#countBlocks(token);
     if (token === ';') this.#endStatement();
     else {
       if (this.#start.length < START_TOKENS) this.#readStart(token);
@@ -109,6 +116,17 @@ export class QueryReader implements TokenListener {
     before[2] = before[1];
     before[1] = before[0];
     before[0] = token;
+  }
+
+  /**
+   * Tracks whether a streamed query is within a program's body. A refusal cannot wait for the END that would
+   * prove it. BEGIN after a body starts a transaction, and is told apart by the token that follows.
+   */
+  #countBlocks(token: string): void {
+    const [last, second] = this.#before;
+    if (last === 'begin' && /^[a-z`]/.test(token) && token !== 'work') this.#openBlocks += 1;
+    if (last === 'end' && (second === ';' || second === 'begin') && !FLOW_CONTROL.has(token))
+      this.#openBlocks -= 1;
   }
 
   #readStart(token: string): void {
@@ -175,11 +193,15 @@ export class QueryReader implements TokenListener {
     if (found.namesTrackers) found.pin ??= 'system-variable';
   }
 
-  /** Each statement replaces the row count and the warnings, but only some replace FOUND_ROWS(). */
+  /**
+   * Each statement replaces the row count and the warnings, but only some replace FOUND_ROWS(). A query that
+   * reads it after a CALL or EXECUTE asks for the count of that statement's SELECT.
+   */
   #reads(what: Diagnostic): void {
     const found = this.#found;
-    const isReplaced = what === 'found-rows' ? found.setsFoundRows : this.#statements > 0;
-    if (isReplaced || found.reads.includes(what)) return;
+    const isReplaced =
+      what === 'found-rows' ? found.setsFoundRows || found.hasCallOrExecute : this.#statements > 0;
+    if (isReplaced || this.#openBlocks > 0 || found.reads.includes(what)) return;
     found.reads = [...found.reads, what];
     this.readAt[what] = Math.max(this.#at, 0);
   }
@@ -208,7 +230,7 @@ function noteStatement(found: Findings, [verb = '', second = '', third]: readonl
   found.setsFoundRows ||= SETS_FOUND_ROWS.has(verb) || (verb === 'show' && SHOWN_BY_SELECT.has(second));
   found.hasCallOrExecute ||= verb === 'call' || verb === 'execute';
   found.maySetSavepoint ||= verb === 'savepoint' || found.hasCallOrExecute;
-  found.mayRelease ||= ['drop', 'deallocate', 'unlock', 'handler'].includes(verb) || second === 'role';
+  found.mayRelease ||= MAY_RELEASE.has(verb) || second === 'role';
   if (verb === 'create' && second === 'temporary') found.creates = 'temporary-table';
   if (verb === 'prepare') found.creates = 'prepared-statement';
   if (verb === 'set' && second === 'resource' && third === 'group') found.pin = 'role';

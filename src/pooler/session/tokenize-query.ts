@@ -29,8 +29,9 @@ const MAX_TOKEN_LENGTH = 32 * 1024;
 const IS_WORD = Uint8Array.from({ length: 256 }, (_, code) =>
   Number(code > 127 || /[\w$]/.test(String.fromCharCode(code))),
 );
-const WORD = /[\w$\x80-\xff]+/y;
-const LITERALS = /(?:[\d\s(),.]|-\d|NULL|'[^'\\]*')*,/y;
+const LITERAL_PART = String.raw`[\d\s,.]|-\d|NULL|'[^'\\]*'`;
+/** Matches literals and whole rows of them. Parentheses come in pairs, because the listener counts them. */
+const LITERALS = new RegExp(String.raw`(?:${LITERAL_PART}|\((?:${LITERAL_PART})*\))*,`, 'y');
 /** Two dashes begin a comment only before a space, a control character or the end of the text. */
 const COMMENT = /#|--(?![!-~\x80-\xff])|\/\*(?:!(\d{6}(?=\s)|\d{5}|))?/y;
 /** Matches the end of a chunk if the next one decides whether a comment begins or ends there. */
@@ -120,9 +121,8 @@ export class Tokenizer {
   }
 
   #word(text: string, at: number): number {
-    WORD.lastIndex = at;
-    WORD.test(text);
-    const end = WORD.lastIndex;
+    let end = at + 1;
+    while (end < text.length && IS_WORD[text.charCodeAt(end)]) end += 1;
     // No keyword or name has over 64 characters, but a hexadecimal literal can have millions.
     const word = text.slice(at, Math.min(end, at + 65));
     if (end < text.length || this.#isLast) return this.#emit(word.toLowerCase(), end);

@@ -26,8 +26,13 @@ describe('diagnostics behind a pooler', { skip: noMysqld || without('probe', '8.
       `INSERT INTO shop.numbers VALUES ${NUMBERS}`,
       'CREATE VIEW shop.earlier AS SELECT FOUND_ROWS()',
       "CREATE PROCEDURE shop.ansi() BEGIN SET sql_mode = 'ANSI'; SELECT 1; END",
+      'CREATE PROCEDURE shop.page() SELECT SQL_CALC_FOUND_ROWS n FROM numbers LIMIT 1',
+      'CREATE DATABASE lib',
+      'CREATE TABLE lib.numbers (n INT)',
+      "CREATE PROCEDURE lib.fails() BEGIN SET div_precision_increment = 1; SIGNAL SQLSTATE '45000'; END",
+      "CREATE PROCEDURE lib.fails_late() BEGIN SELECT 1; SIGNAL SQLSTATE '45000'; END",
     );
-    await server.account('app', 'secret', ['ALL ON shop.*']);
+    await server.account('app', 'secret', ['ALL ON shop.*', 'ALL ON lib.*']);
     pooler = await server.pooler();
   });
   beforeEach(async () => {
@@ -122,6 +127,51 @@ describe('diagnostics behind a pooler', { skip: noMysqld || without('probe', '8.
       assert.match(await run(sql), REFUSED);
     assert.equal(await run('SELECT COUNT(*) FROM t'), '1');
     assert.equal(await run(INSERT, HANDOVER, `INSERT INTO t VALUES ('${LONG}'); SELECT ROW_COUNT()`), '1');
+  });
+
+  test('a refusal does not shorten a statement whose quoting the query itself has changed', async () => {
+    await run(INSERT, 'TABLE numbers', HANDOVER);
+    await run(`SET sql_mode = 'NO_BACKSLASH_ESCAPES'; /* ${LONG} */
+      DELETE FROM t WHERE v <> 'C:\\' -- don't use FOUND_ROWS() here
+      AND v = 'neither'`);
+    assert.equal(await run('SELECT COUNT(*) FROM t'), '2');
+  });
+
+  test('a long routine may mention a lost FOUND_ROWS(), but the statement after it may not', async () => {
+    const create = (name: string): string => `CREATE PROCEDURE ${name}(OUT n INT) BEGIN
+      DECLARE CONTINUE HANDLER FOR NOT FOUND BEGIN END;
+      IF n THEN BEGIN SET n = 0; END; END IF;
+      SET n = FOUND_ROWS(); SET n = LENGTH('${LONG}'); END`;
+    assert.equal(await run('TABLE numbers', HANDOVER, create('one')), '');
+    assert.match(await run(`${create('two')}; SELECT FOUND_ROWS(), '${LONG}'`), REFUSED);
+  });
+
+  for (const sql of [
+    'CALL page()',
+    'WITH a AS (SELECT 1 IN (1,2,3,4,5,6,7,8,9,10,11,12)), b AS (TABLE numbers) TABLE b',
+  ])
+    test(`FOUND_ROWS() can be read in one query with ${sql}`, async () => {
+      assert.match(await run('TABLE numbers', HANDOVER, `${sql}; SELECT FOUND_ROWS()`), /\n1001$/);
+    });
+
+  for (const routine of ['fails', 'fails_late'])
+    test(`statements are prepared in the right database and settings after CALL lib.${routine}()`, async () => {
+      await run(`CALL lib.${routine}()`);
+      const id = await prepare('SELECT CONCAT(COUNT(*) / 3) FROM numbers');
+      const first = await execute(id);
+      await run(HANDOVER, `CALL lib.${routine}()`);
+      assert.equal(await execute(id), first);
+      assert.equal(await run('SELECT DATABASE()'), 'shop');
+    });
+
+  test('restoring FOUND_ROWS() needs no write access and begins no transaction', async (t) => {
+    t.after(() => server.sql('SET GLOBAL read_only = OFF'));
+    await server.sql('SET GLOBAL super_read_only = ON');
+    await run('SET autocommit = 0, transaction_read_only = 1, big_tables = 1, sql_buffer_result = 1');
+    const { handovers } = pooler.report();
+    await run('TABLE numbers LIMIT 7', 'COMMIT', HANDOVER);
+    assert.equal(pooler.report().handovers, handovers + 1);
+    assert.equal(await run('SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; SELECT FOUND_ROWS()'), '7');
   });
 
   test('a refused execution discards its long data, and the session goes on', async () => {
