@@ -68,6 +68,13 @@ test('what only the text shows pins the session', () => {
   for (const [sql, pin] of Object.entries(PINS)) assert.equal(traitsOf(sql).pin, pin, sql);
 });
 
+test("a query that sets the session's sql_mode is read in the new mode from there on", () => {
+  const pinAfter = (name: string) =>
+    traitsOf(`SET ${name} = 'no_backslash_escapes'; DO '\\', CONNECTION_ID() -- '`).pin;
+  for (const name of ['sql_mode', '@@session.sql_mode']) assert.equal(pinAfter(name), 'connection-id', name);
+  for (const name of ['GLOBAL sql_mode', '@sql_mode']) assert.equal(pinAfter(name), undefined, name);
+});
+
 test('a KILL is recognised only as a whole statement', () => {
   assert.deepEqual(traitsOf('/* driver */ kill query 1200000000;').kill, {
     id: 1_200_000_000,

@@ -3,8 +3,14 @@
  * ROW_COUNT(). A check on the server, and never the text, decides that a connection may be shared.
  */
 import type { PinReason } from '../../api/pooler-report.ts';
-import { isControl, type KnownStatement, knownStatement, objectDefinedBy } from './statement-forms.ts';
-import { type Dialect, Tokenizer, type TokenListener } from './tokenize-query.ts';
+import {
+  isControl,
+  type KnownStatement,
+  knownStatement,
+  objectDefinedBy,
+  sqlModeSetBy,
+} from './statement-forms.ts';
+import { type Dialect, quotingIn, Tokenizer, type TokenListener } from './tokenize-query.ts';
 
 /** A result of the previous statement that SQL can read: ROW_COUNT(), FOUND_ROWS() or the warnings. */
 export type Diagnostic = 'row-count' | 'found-rows' | 'warnings';
@@ -54,7 +60,6 @@ const SETS_COLLATION = words('names character charset character_set_connection c
 /** Reads one query, whole or in chunks. */
 export class QueryReader implements TokenListener {
   #found = new Findings();
-  readonly #dialect: Dialect;
   readonly #tokenizer: Tokenizer;
   /** The offset at which each read of a diagnostic was recognised, in the chunk that was then being read. */
   readonly readAt: Partial<Record<Diagnostic, number>> = {};
@@ -76,7 +81,6 @@ export class QueryReader implements TokenListener {
   #first: { readonly start: readonly string[]; readonly comments: number } | undefined;
 
   constructor(dialect: Dialect) {
-    this.#dialect = dialect;
     this.#tokenizer = new Tokenizer(dialect, this);
   }
 
@@ -186,7 +190,7 @@ export class QueryReader implements TokenListener {
     const found = this.#found;
     if (verb === 'get' && token === 'row_count' && this.#before[0] === '=') this.#reads('row-count');
     if (verb === 'prepare' && token.startsWith("'"))
-      found.pin ??= traitsOf(token.slice(1), this.#dialect).pin;
+      found.pin ??= traitsOf(token.slice(1), this.#tokenizer.dialect).pin;
     if (verb !== 'set') return;
     found.setsCollation ||= SETS_COLLATION.has(nameIn(token));
     found.namesTrackers ||= nameIn(token).startsWith('session_track_');
@@ -194,13 +198,12 @@ export class QueryReader implements TokenListener {
   }
 
   /**
-   * Each statement replaces the row count and the warnings, but only some replace FOUND_ROWS(). A query that
-   * reads it after a CALL or EXECUTE asks for the count of that statement's SELECT.
+   * Each statement replaces the row count and the warnings, but only some replace FOUND_ROWS(). A CALL may
+   * or may not. It counts as one that does not, because a needless refusal is safer than a wrong count.
    */
   #reads(what: Diagnostic): void {
     const found = this.#found;
-    const isReplaced =
-      what === 'found-rows' ? found.setsFoundRows || found.hasCallOrExecute : this.#statements > 0;
+    const isReplaced = what === 'found-rows' ? found.setsFoundRows : this.#statements > 0;
     if (isReplaced || this.#openBlocks > 0 || found.reads.includes(what)) return;
     found.reads = [...found.reads, what];
     this.readAt[what] = Math.max(this.#at, 0);
@@ -214,6 +217,9 @@ export class QueryReader implements TokenListener {
     this.#found.isControl = (this.#statements === 0 || this.#found.isControl) && isControl(start);
     this.#found.setsFoundRows ||= this.#hasSelect;
     noteStatement(this.#found, start);
+    // The server parses each statement in the sql_mode that the previous one has left.
+    const mode = this.#beforeProgram ? undefined : sqlModeSetBy(start);
+    if (mode !== undefined) this.#tokenizer.dialect = { ...this.#tokenizer.dialect, ...quotingIn(mode) };
     // A program's body runs later, and has semicolons of its own. Only within a body can END or UNTIL follow
     // a semicolon, and the last semicolon of a body is always followed by one of them.
     if (this.#defines === 'program') this.#beforeProgram = { ...this.#found };

@@ -24,7 +24,7 @@ import {
   variablesToRestoreFor,
   withVariable,
 } from './restorable-variables.ts';
-import type { Dialect } from './tokenize-query.ts';
+import { type Dialect, quotingIn } from './tokenize-query.ts';
 import { Diagnostics, type Outcome } from './track-warnings-and-row-counts.ts';
 import { TransactionState } from './transaction.ts';
 
@@ -85,10 +85,10 @@ export class Session implements Listener {
 
   get dialect(): Dialect {
     const { variables } = this.context;
-    const mode = variables.get('sql_mode') ?? '';
+    const { backslashEscapes, ansiQuotes } = quotingIn(variables.get('sql_mode') ?? '');
     return {
-      backslashEscapes: !mode.includes('NO_BACKSLASH_ESCAPES'),
-      ansiQuotes: mode.includes('ANSI_QUOTES'),
+      backslashEscapes,
+      ansiQuotes,
       characterSet: variables.get('character_set_client')?.slice(1, -1) ?? '',
       version: this.serverVersion,
     };

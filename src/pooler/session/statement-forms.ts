@@ -30,6 +30,12 @@ export function knownStatement(tokens: readonly string[]): KnownStatement | unde
   return { showWarnings: { onlyErrors: shown === 'errors', offset: Number(offset), limit: Number(limit) } };
 }
 
+const SET_SQL_MODE = /^set (?:@ @ )?(?:(?:session|local) (?:\. )?)?`?sql_mode (?:: )?= '([\w,]*)$/;
+
+/** Returns the new sql_mode if the whole statement sets that of the session to a string literal. */
+export const sqlModeSetBy = (tokens: readonly string[]): string | undefined =>
+  tokens[0] === 'set' ? SET_SQL_MODE.exec(tokens.join(' '))?.[1]?.toUpperCase() : undefined;
+
 /** True for a statement with which a driver sets up its session or cancels a query. */
 export function isControl([verb, second = '', third]: readonly string[]): boolean {
   if (verb === 'set') return second !== 'transaction' && second !== '@';

@@ -13,6 +13,12 @@ export interface Dialect {
   readonly version: number;
 }
 
+/** Returns the rules for quotes under a value of sql_mode, in upper case. ANSI includes ANSI_QUOTES. */
+export const quotingIn = (sqlMode: string): Pick<Dialect, 'backslashEscapes' | 'ansiQuotes'> => ({
+  backslashEscapes: !sqlMode.includes('NO_BACKSLASH_ESCAPES'),
+  ansiQuotes: sqlMode.includes('ANSI'),
+});
+
 export interface TokenListener {
   /**
    * Receives a word in lower case, a punctuation character, `'` and the content of a string, or a backtick
@@ -57,7 +63,7 @@ export class Tokenizer {
   comments = 0;
   /** True after a form of version comment for which the server raises a warning. */
   hasDeprecatedComment = false;
-  readonly #dialect: Dialect;
+  dialect: Dialect;
   readonly #listener: TokenListener;
   /** The delimiter that ends the current string, name or comment, or '' outside of one. */
   #closer = '';
@@ -72,7 +78,7 @@ export class Tokenizer {
   #isLast = false;
 
   constructor(dialect: Dialect, listener: TokenListener) {
-    this.#dialect = dialect;
+    this.dialect = dialect;
     this.#listener = listener;
   }
 
@@ -94,9 +100,9 @@ export class Tokenizer {
 
   /** Overwrites two-byte characters, so that no second byte is taken for a backslash or a backtick. */
   #maskSecondBytes(chunk: string): string {
-    const lead = LEAD_BYTES.get(this.#dialect.characterSet);
+    const lead = LEAD_BYTES.get(this.dialect.characterSet);
     if (!lead) return chunk;
-    const escaped = this.#dialect.backslashEscapes ? String.raw`|\\[^]|(\\)$` : '|(?!)()';
+    const escaped = this.dialect.backslashEscapes ? String.raw`|\\[^]|(\\)$` : '|(?!)()';
     const pairs = new RegExp(`((?:${lead}[@-~\x80-\xfe])+)|(${lead})$${escaped}`, 'g');
     const before = this.#unpaired;
     this.#unpaired = '';
@@ -140,7 +146,7 @@ export class Tokenizer {
     if (!opener) return this.#emit(text.charAt(at), at + 1);
     this.comments += 1;
     if (version && text.charAt(at + opener.length).trim()) this.hasDeprecatedComment = true;
-    const isRun = Number(version) <= this.#dialect.version;
+    const isRun = Number(version) <= this.dialect.version;
     if (version !== undefined) this.#versionComment = isRun ? 'run' : 'skipped';
     if (!isRun) this.#closer = opener.startsWith('/') ? '*/' : '\n';
     return at + opener.length;
@@ -163,8 +169,8 @@ export class Tokenizer {
 
   #inQuotes(text: string, from: number): number {
     const quote = this.#closer;
-    const isName = quote === '`' || (quote === '"' && this.#dialect.ansiQuotes);
-    const hasEscapes = !isName && this.#dialect.backslashEscapes;
+    const isName = quote === '`' || (quote === '"' && this.dialect.ansiQuotes);
+    const hasEscapes = !isName && this.dialect.backslashEscapes;
     const end = endOfQuoted(text, from, quote, hasEscapes);
     const contentEnd =
       end < 0 ? text.length - Number(hasEscapes && isEscaped(text, from, text.length)) : end - 1;

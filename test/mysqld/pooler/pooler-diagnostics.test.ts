@@ -117,6 +117,19 @@ describe('diagnostics behind a pooler', { skip: noMysqld || without('probe', '8.
       }
   });
 
+  test('only a query that is exactly SHOW WARNINGS gets the saved warnings, until a statement replaces them', async () => {
+    assert.equal(await run('DO 1 / 0', HANDOVER, `--\n${INSERT};\nSHOW WARNINGS`), '');
+    assert.equal(await run('SELECT COUNT(*) FROM t'), '1');
+    const create = 'CREATE PROCEDURE p() BEGIN DECLARE n INT; GET DIAGNOSTICS n = NUMBER; END';
+    assert.equal(await run('DROP PROCEDURE IF EXISTS p', HANDOVER, create, 'SHOW WARNINGS'), '');
+  });
+
+  test('an index named row_count is no read of the row count', async () =>
+    assert.equal(
+      await run(INSERT, HANDOVER, 'CREATE TABLE s (row_count INT, KEY row_count (row_count))'),
+      '',
+    ));
+
   test('a read late in a long query is refused without running, and the session goes on', async () => {
     await run('INSERT IGNORE INTO t VALUES (1 / 0)', HANDOVER);
     for (const sql of [
@@ -131,7 +144,7 @@ describe('diagnostics behind a pooler', { skip: noMysqld || without('probe', '8.
 
   test('a refusal does not shorten a statement whose quoting the query itself has changed', async () => {
     await run(INSERT, 'TABLE numbers', HANDOVER);
-    await run(`SET sql_mode = 'NO_BACKSLASH_ESCAPES'; /* ${LONG} */
+    await run(`SET sql_mode = UPPER('no_backslash_escapes'); /* ${LONG} */
       DELETE FROM t WHERE v <> 'C:\\' -- don't use FOUND_ROWS() here
       AND v = 'neither'`);
     assert.equal(await run('SELECT COUNT(*) FROM t'), '2');
@@ -146,13 +159,16 @@ describe('diagnostics behind a pooler', { skip: noMysqld || without('probe', '8.
     assert.match(await run(`${create('two')}; SELECT FOUND_ROWS(), '${LONG}'`), REFUSED);
   });
 
-  for (const sql of [
-    'CALL page()',
-    'WITH a AS (SELECT 1 IN (1,2,3,4,5,6,7,8,9,10,11,12)), b AS (TABLE numbers) TABLE b',
-  ])
-    test(`FOUND_ROWS() can be read in one query with ${sql}`, async () => {
-      assert.match(await run('TABLE numbers', HANDOVER, `${sql}; SELECT FOUND_ROWS()`), /\n1001$/);
-    });
+  test('FOUND_ROWS() can be read in one query with a WITH that has a list of literals', async () => {
+    const sql = 'WITH a AS (SELECT 1 IN (1,2,3,4,5,6,7,8,9,10,11,12)), b AS (TABLE numbers) TABLE b';
+    assert.match(await run('TABLE numbers', HANDOVER, `${sql}; SELECT FOUND_ROWS()`), /\n1001$/);
+  });
+
+  test('a CALL replaces a lost FOUND_ROWS() only if its procedure selects', async () => {
+    await run('CREATE PROCEDURE nothing() BEGIN END', 'TABLE numbers', HANDOVER);
+    assert.match(await run('CALL nothing(); SELECT FOUND_ROWS()'), REFUSED);
+    assert.equal(await run('CALL page()', 'SELECT FOUND_ROWS()'), '1001');
+  });
 
   for (const routine of ['fails', 'fails_late'])
     test(`statements are prepared in the right database and settings after CALL lib.${routine}()`, async () => {
