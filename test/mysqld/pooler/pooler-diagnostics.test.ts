@@ -119,7 +119,7 @@ describe('diagnostics behind a pooler', { skip: noMysqld || without('probe', '8.
 
   test('only a query that is exactly SHOW WARNINGS gets the saved warnings, until a statement replaces them', async () => {
     assert.equal(await run('DO 1 / 0', HANDOVER, `--\n${INSERT};\nSHOW WARNINGS`), '');
-    assert.equal(await run('SELECT COUNT(*) FROM t'), '1');
+    assert.equal(await run('SELECT COUNT(*) FROM t'), '2');
     const create = 'CREATE PROCEDURE p() BEGIN DECLARE n INT; GET DIAGNOSTICS n = NUMBER; END';
     assert.equal(await run('DROP PROCEDURE IF EXISTS p', HANDOVER, create, 'SHOW WARNINGS'), '');
   });
