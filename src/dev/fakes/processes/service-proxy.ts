@@ -1,10 +1,9 @@
 /**
  * Forwards a local port to the pods behind a Service. As with kube-proxy, each new connection goes to a pod
- * that is ready at that moment, and a side that closes its half of a connection can still read.
+ * that is ready at that moment, a side that closes its half can still read, and a reset arrives as a reset.
  */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
-import { pipeline } from 'node:stream/promises';
 import { type Api, endpointsOf } from '../kubernetes/index.ts';
 import { LOOPBACK_HOST, type PortRegistry } from './allocate-tcp-ports.ts';
 
@@ -30,8 +29,8 @@ export async function forward(
       open.add(socket);
       socket.once('close', () => open.delete(socket));
     }
-    // Ignore stream errors, because either side may close the connection at any time.
-    for (const way of [pipeline(near, far), pipeline(far, near)]) way.catch(() => undefined);
+    near.on('error', () => reset(far)).pipe(far);
+    far.on('error', () => reset(near)).pipe(near);
   });
   for (let next = port; ; next += 1) {
     try {
@@ -50,6 +49,12 @@ export async function forward(
       await closed;
     },
   };
+}
+
+/** Closes a socket with an RST. Node cannot do that while the socket is sending its FIN. */
+function reset(socket: Socket): void {
+  if (socket.writableEnded && !socket.writableFinished) socket.destroy();
+  else socket.resetAndDestroy();
 }
 
 /** Returns the local MySQL ports of the pods behind a Service. */
