@@ -52,6 +52,9 @@ export async function hold(
 
 function relay(client: Socket, server: Socket): void {
   if (client.destroyed) return void server.destroy();
+  // A client that closes only its sending side still gets its response. The pooler also relies on that to
+  // learn when the statement of a dead client has ended.
+  client.allowHalfOpen = true;
   for (const [from, to] of [
     [client, server],
     [server, client],

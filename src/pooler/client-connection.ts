@@ -32,6 +32,8 @@ export interface ClientOptions extends LoginOptions {
 
 /** How long a closing connection stays open, so that the client can read its last error. */
 const LINGER_MS = 5_000;
+/** How long a half-closed client may take to read the end of its response: the default net_write_timeout. */
+const HALF_CLOSED_LINGER_MS = 60_000;
 /**
  * The assumed pause between a client's login and its first command. The pool uses a client's last pause to
  * decide how soon to reclaim its idle server connection. The value is short, because most drivers send a
@@ -148,7 +150,7 @@ export class Client {
 
   close(): void {
     clearTimeout(this.#halfCloseTimer);
-    this.wire.end(LINGER_MS);
+    this.wire.end(this.wire.isPeerHalfClosed ? HALF_CLOSED_LINGER_MS : LINGER_MS);
     this.#waiting?.abort(this.wire.ended);
     void this.lease?.end();
     this.session.statements.closeAll();
@@ -230,6 +232,8 @@ export class Client {
    * and then the server's final error, such as the one for wait_timeout.
    */
   #lost({ wire }: ServerConnection): void {
+    // A half-closed client may still be reading its response, and is disconnected at the end of its input.
+    if (this.wire.isPeerHalfClosed) return;
     setImmediate(() => {
       if (wire.unread.length > 0) this.wire.write(wire.unread);
       this.close();

@@ -39,7 +39,7 @@ export class AbandonedSessions {
     this.#options = options;
   }
 
-  /** Resolves when the session has ended or has been killed. Never rejects. */
+  /** Resolves when the session has ended, has been killed or cannot be found. Never rejects. */
   async killWhenNeeded(session: AbandonedSession): Promise<void> {
     const isDue = (): boolean => !session.server.isClosed && session.isNeeded();
     while (!session.server.isClosed) {
@@ -55,7 +55,7 @@ export class AbandonedSessions {
    * Logs in as the session's own account, which needs no privilege to kill it. The connection does not come
    * from the pool, because abandoned statements may fill all of that. Returns false if the attempt failed.
    */
-  async #kill({ credentials, guard, label }: AbandonedSession): Promise<boolean> {
+  async #kill({ server, credentials, guard, label }: AbandonedSession): Promise<boolean> {
     const { dial, certificates, log } = this.#options;
     const login = { ...credentials, database: '', attributes: EMPTY };
     try {
@@ -63,7 +63,9 @@ export class AbandonedSessions {
         const killer = await dial();
         try {
           await killer.within(TIMEOUT_MS, killer.logIn(login, certificates.keys.forServer));
-          await killer.within(TIMEOUT_MS, killByLabel(killer, label));
+          if (await killer.within(TIMEOUT_MS, killByLabel(killer, label))) return;
+          // No later attempt would find the session either, so leave it to the server and free its slot.
+          server.wire.destroy();
         } finally {
           killer.quit(TIMEOUT_MS);
           await killer.closed;
@@ -79,12 +81,14 @@ export class AbandonedSessions {
 
 /**
  * Kills the session that has this label. Its connection id would not be safe to use, because after a failover
- * or a restart the same id belongs to another session.
+ * or a restart the same id belongs to another session. Returns false if the session is not visible: it is on
+ * another server, it came from another host through the doorbell, or the server records no attributes.
  */
-async function killByLabel(killer: ServerConnection, label: string): Promise<void> {
+async function killByLabel(killer: ServerConnection, label: string): Promise<boolean> {
   const [id] = await killer.row(
     'SELECT PROCESSLIST_ID FROM performance_schema.session_account_connect_attrs' +
       ` WHERE ATTR_NAME = '${CLIENT_ATTRIBUTE}' AND ATTR_VALUE = '${label}' LIMIT 1`,
   );
   if (id) await killer.row(`KILL ${Number(id)}`);
+  return Boolean(id);
 }

@@ -24,7 +24,7 @@ export class PacketSocket {
   ended: Closed | undefined;
   /** Called when the peer closes its sending side. It may still read, or it may have died. */
   onHalfClose: (() => void) | undefined;
-  #isPeerHalfClosed = false;
+  isPeerHalfClosed = false;
   #isHalfClosed = false;
   #halfCloseTarget: PacketSocket | undefined;
   readonly #tcp: Socket;
@@ -55,7 +55,7 @@ export class PacketSocket {
   /** Waits until more bytes are in `unread`. Throws Closed if the connection ends first. */
   async more(): Promise<void> {
     const known = this.unread.length;
-    if (!this.ended && !this.#isPeerHalfClosed) {
+    if (!this.ended && !this.isPeerHalfClosed) {
       if (this.#socket.isPaused()) this.#socket.resume();
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
@@ -130,7 +130,7 @@ export class PacketSocket {
    */
   passHalfCloseTo(target: PacketSocket | undefined): void {
     this.#halfCloseTarget = target;
-    if (this.#isPeerHalfClosed && this.unread.length === 0) target?.closeSendingSide();
+    if (this.isPeerHalfClosed && this.unread.length === 0) target?.closeSendingSide();
   }
 
   /** Discards further input, and destroys the socket if the peer has not closed it within `timeoutMs`. */
@@ -153,6 +153,9 @@ export class PacketSocket {
       .on('drain', () => this.#wakeWriter?.())
       .on('error', (error) => {
         this.#cause = error;
+        // Keep what a paused socket has buffered. A server answers `closeSendingSide` with a TLS alert, which
+        // arrives right behind its last response.
+        while (socket.read() !== null);
         socket.destroy();
       })
       .on('close', this.#closed);
@@ -172,7 +175,7 @@ export class PacketSocket {
   readonly #peerHalfClosed = (): void => {
     // Any other socket is about to close, and reports that.
     if (!this.#socket.allowHalfOpen) return;
-    this.#isPeerHalfClosed = true;
+    this.isPeerHalfClosed = true;
     this.#wake?.();
     this.passHalfCloseTo(this.#halfCloseTarget);
     this.onHalfClose?.();

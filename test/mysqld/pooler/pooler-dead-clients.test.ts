@@ -1,8 +1,11 @@
 /** What becomes of the statements of pooled clients that die, or that close only their sending side. */
 import assert from 'node:assert/strict';
-import { connect, type Socket } from 'node:net';
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { pipeline } from 'node:stream';
 import { after, afterEach, before, describe, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
+import { startDoorbell } from '../../../src/doorbell/wake-on-connect-proxy.ts';
 import { DEMAND_POLL_MS } from '../../../src/pooler/kill-abandoned-sessions.ts';
 import type { Pooler } from '../../../src/pooler/pooler.ts';
 import { noMysqld, without } from '../support/installation.ts';
@@ -89,6 +92,52 @@ describe('a client that leaves the pooler', { skip: noMysqld || without('probe',
       assert.equal(String(((await response)[0] as unknown[])[1]).length, 8_000_000);
     }
     assert.deepEqual(await bench.server.sql('SELECT n FROM shop.counter'), [{ n: 2 }]);
+  });
+
+  test('gets the whole of a large response if it half-closes a TLS connection', async () => {
+    const pooler = await bench.pooler({ halfCloseGraceMs: 60_000 });
+    for (let size = 100_000; size <= 1_000_000; size += 100_000) {
+      const [client] = await withSocket(pooler, TLS);
+      const response = value(client, `SELECT REPEAT('x', ${size})`);
+      (client as unknown as { connection: { stream: Socket } }).connection.stream.end();
+      assert.equal(String(await response).length, size);
+    }
+  });
+
+  test('gets its response through the doorbell too', async () => {
+    const primary = { host: HOST, port: bench.server.port };
+    await using doorbell = await startDoorbell(
+      { mysql: 'default/db', primary, notifyUrl: '', host: HOST, sqlPort: 0, statusPort: 0 },
+      () => undefined,
+    );
+    const pooler = await bench.pooler({ primary: { host: HOST, port: doorbell.sqlPort } });
+    const [holder, [client, socket]] = [await holding(INCREMENT), await withSocket(pooler)];
+    const response = client.query(INCREMENT);
+    socket.end();
+    await Promise.all([
+      response,
+      untilSessions(1, `INFO = '${INCREMENT}'`).then(() => holder.query('COMMIT')),
+    ]);
+    await until('the doorbell has no client', () => doorbell.clients === 0);
+  });
+
+  test('frees its slot if the session is not visible from a new connection', {
+    skip: process.platform !== 'linux' && 'it needs a second loopback address',
+  }, async () => {
+    // As after a sleep, the first connections come from another host than the later ones.
+    let localAddress = '127.0.0.2';
+    const relay = createServer({ allowHalfOpen: true }, (near) => {
+      const far = connect({ host: HOST, port: bench.server.port, localAddress });
+      pipeline(near, far, near, () => undefined);
+    });
+    await once(relay.listen(0, HOST).unref(), 'listening');
+    const primary = { host: HOST, port: (relay.address() as AddressInfo).port };
+    const pooler = await bench.pooler({ primary, halfCloseGraceMs: 0, waitTimeoutMs: 30_000 });
+    await holding(INCREMENT);
+    await dieDuring(pooler, INCREMENT);
+    localAddress = HOST;
+    assert.equal(await value(await bench.connect(pooler), 'SELECT 1'), 1);
+    relay.close();
   });
 
   test('does not have a queued statement run long afterwards', async () => {

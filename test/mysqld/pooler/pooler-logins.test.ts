@@ -210,7 +210,7 @@ describe('logins through the pooler', { skip: noMysqld || without('probe', '8.0.
     const groups = async () =>
       (
         await bench.server.sql(
-          "SELECT RESOURCE_GROUP AS name FROM performance_schema.threads WHERE PROCESSLIST_USER IN ('batch', 'app')",
+          "SELECT RESOURCE_GROUP AS name FROM performance_schema.threads WHERE PROCESSLIST_USER = 'batch'",
         )
       ).map(({ name }) => name);
     const last = await bench.connect(pooler, { user: 'batch' });
@@ -218,7 +218,7 @@ describe('logins through the pooler', { skip: noMysqld || without('probe', '8.0.
     await last.reset();
     await until('it alone has a session, in its group', async () => `${await groups()}` === 'slow');
     await last.end();
-    await (await bench.connect(pooler)).query('BEGIN');
+    await (await bench.connect(pooler, { user: 'batch' })).query('BEGIN');
     await until('the last session has left', async () => (await groups()).length === 1);
     assert.deepEqual(await groups(), ['USR_default']);
   });
