@@ -81,6 +81,17 @@ test('an account that holds more slots defers to others for two seconds, and the
     'busy',
   ]));
 
+test('an account that has filled the pool leaves the next slot to a newcomer, whichever is freed and when', () => {
+  for (const freed of [0, 1]) {
+    const queue = new Queue(2);
+    for (const _ of [1, 2, 3]) queue.add({ account: 'flood', since: 0, work: 'any' });
+    const slots = [queue.next(0)?.[1], queue.next(0)?.[1]];
+    queue.add({ account: 'modest', since: 1, work: 'any' });
+    queue.release(slots[freed] ?? assert.fail());
+    assert.equal(queue.next(60_000)?.[0].account, 'modest');
+  }
+});
+
 test('a KILL goes before all other waiters, and takes the reserved slot at once', () => {
   const queue = new Queue<Waiter>(5);
   for (const since of [0, 1, 2, 3]) queue.add(waiter('b', since, 'login'));

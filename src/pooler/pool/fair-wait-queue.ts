@@ -82,6 +82,8 @@ export class Queue<W extends Waiter> {
   #ordinary: number;
   #reserved: number;
   #waiting = 0;
+  /** The account that had the last turn. It leaves the next one to an account with fewer slots. */
+  #lastServed: string | undefined;
 
   constructor(size: number) {
     this.#reserved = size >= MIN_SIZE_WITH_RESERVE ? 1 : 0;
@@ -158,6 +160,7 @@ export class Queue<W extends Waiter> {
     if (!kill && !isReserved) {
       account.servedAt = now;
       account.latest = slot;
+      this.#lastServed = waiter.account;
     }
     this.remove(waiter);
     return [waiter, slot];
@@ -211,7 +214,7 @@ export class Queue<W extends Waiter> {
       const [login] = logins;
       if (!earliest || !this.#hasRoom(name)) continue;
       const first = login && login.since - LOGIN_LEAD_MS <= earliest.since ? login : earliest;
-      const rank = latest && now - servedAt < MAX_DEFERRAL_MS ? held : 0;
+      const rank = name === this.#lastServed || (latest && now - servedAt < MAX_DEFERRAL_MS) ? held : 0;
       if (!best || (rank - best.rank || servedAt - best.servedAt) < 0) best = { first, rank, servedAt };
     }
     return best?.first;
