@@ -47,7 +47,9 @@ export class LostDiagnostics {
 
   /** Takes the direct server's answer to a step of this client. */
   noteAnswer({ renews = [] }: Partial<Effects>, lines: readonly string[]): void {
-    const last = lines.at(-1) ?? '';
+    const last = lines.at(-1);
+    // A step without a response has renewed nothing, as when its statement could not be prepared.
+    if (last === undefined) return;
     const hasFailed = last.startsWith('error ');
     for (const one of renews) if (one !== 'found-rows' || !hasFailed) this.#lost.delete(one);
     if (renews.includes('warnings')) this.#hasWarnings = false;
