@@ -123,9 +123,17 @@ export function mustAwaitRevision(
 export const hasCurrentPodFields = (mysql: Mysql, live: Live<StatefulSet>): boolean =>
   recordOrImplied(mysql, live)?.asked === podFieldsDigest(mysql);
 
-/** True if the user has just asked to replace all pods, by an edit of the spec or a rollout restart. */
-export function beginsRollingUpdate(mysql: Mysql, live: Live<StatefulSet>): boolean {
+/**
+ * True if applying this template replaces all pods, after an edit of the spec or a rollout restart. Some
+ * edits, such as a promotion, leave the template as it is, and so replace none.
+ */
+export function beginsRollingUpdate(
+  mysql: Mysql,
+  template: PodTemplateSpec,
+  live: Live<StatefulSet>,
+): boolean {
   const record = recordOrImplied(mysql, live);
-  const now = revisionRecord(mysql, {}, live);
-  return record?.restartedAt !== now.restartedAt || !canKeepPods(mysql, record, now, live);
+  const now = revisionRecord(mysql, template, live);
+  if (record?.restartedAt !== now.restartedAt) return true;
+  return record.template !== now.template && !canKeepPods(mysql, record, now, live);
 }

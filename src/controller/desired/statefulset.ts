@@ -41,7 +41,7 @@ const matchingRunningPods = (
   mysql: Mysql,
   live: Live<StatefulSet> | undefined,
 ): PodTemplateSpec =>
-  !live || installsHashing(live.spec?.template) || beginsRollingUpdate(mysql, live)
+  !live || installsHashing(live.spec?.template) || beginsRollingUpdate(mysql, withoutHashing(template), live)
     ? template
     : withoutHashing(template);
 

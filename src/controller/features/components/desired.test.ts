@@ -19,6 +19,17 @@ test('beside pods without MD5(), new pods get it only when all are to be replace
   assert.ok(installsAfter({}, { 'kubectl.kubernetes.io/restartedAt': '2026-01-01T00:00:00Z' }));
 });
 
+test('an edit that leaves the template as it is does not restart pods for the sake of MD5()', () => {
+  const { mysql, children } = aCluster().observed();
+  const live = structuredClone(children.statefulSet);
+  assert.ok(live?.spec);
+  live.spec.template = withoutHashing(live.spec.template);
+  const upgraded = statefulSet(mysql, { replicas: 3 }, live, 'operator:2') ?? assert.fail();
+  const applied = { ...upgraded, metadata: { ...live.metadata, ...upgraded.metadata } };
+  const edited = { ...mysql, spec: { ...mysql.spec, podTemplate: { env: [] } } };
+  assert.deepEqual(statefulSet(edited, { replicas: 3 }, applied, 'operator:2')?.spec, upgraded.spec);
+});
+
 test("a Job's server gets the declared components, except for the password policy", () => {
   const { spec } = aCluster({ components: ['validate_password', 'query_attributes'] }).observed().mysql;
   assert.deepEqual(jobComponentsEnv(spec), [
