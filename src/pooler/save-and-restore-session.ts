@@ -7,6 +7,7 @@ import { PIN_REASONS, type PinReason } from '../api/pooler-report.ts';
 import { PROBE } from '../mysql/pooler/procedure-names.ts';
 import { detectPermanentState } from './detect-permanent-state.ts';
 import { needsTls, notSupported } from './errors.ts';
+import { isPrintableAscii } from './protocol/bytes.ts';
 import { command } from './protocol/commands.ts';
 import { COM } from './protocol/constants.ts';
 import { lastCollationIn, type ResultEndPacket, type SqlError } from './protocol/ok-error-and-row-packets.ts';
@@ -181,12 +182,6 @@ export async function readCollation(server: ServerConnection, session: Session):
   });
 }
 
-/**
- * True if the database name is printable ASCII. Only such a name is safe in a login packet, which uses the
- * client's character set, whereas `Context` holds the name in UTF-8.
- */
-export const isPrintableAscii = (database: string): boolean => /^[ -~]*$/.test(database);
-
 const use = (server: ServerConnection, database: string): Buffer[] => [
   set(server, ["character_set_client='utf8mb4'"]),
   command(COM.INIT_DB, database),
@@ -194,7 +189,8 @@ const use = (server: ServerConnection, database: string): Buffer[] => [
 
 /**
  * Restores a session's database, variables, LAST_INSERT_ID() and diagnostics on a connection that has just
- * logged in. If the database has an ASCII name, the login must already have selected it.
+ * logged in. If the database has an ASCII name, the login must already have selected it. Other names are
+ * selected here, because `Context` holds them in UTF-8 and a login uses the client's character set.
  */
 export async function restore(server: ServerConnection, session: Session): Promise<void> {
   const { context, statements, lastInsertId } = session;

@@ -5,7 +5,7 @@ import type { Socket } from 'node:net';
 import { connect, type SecureContext } from 'node:tls';
 import { PacketSocket } from './packet-socket.ts';
 import { authResponseFor, CACHING_SHA2, SHA2 } from './protocol/auth.ts';
-import { nulTerminatedString, packet } from './protocol/bytes.ts';
+import { isPrintableAscii, nulTerminatedString, packet } from './protocol/bytes.ts';
 import { command, queryPayload, SHAPES } from './protocol/commands.ts';
 import { COM, FIRST_BYTE, ON_EVERY_SERVER } from './protocol/constants.ts';
 import {
@@ -97,7 +97,7 @@ export class ServerConnection {
   canServe(login: Login): boolean {
     return (
       login.user === this.user &&
-      (login.collation === this.#loginCollation || /^[ -~]*$/.test(login.user)) &&
+      (login.collation === this.#loginCollation || isPrintableAscii(login.user)) &&
       this.#capabilitiesFor(login) === this.capabilities
     );
   }

@@ -36,14 +36,15 @@ export const agentImageFor = (
 ): string | undefined => ownImage ?? agentContainerOf(live?.spec?.template.spec)?.image;
 
 /** Leaves classic_hashing out of the template for as long as pods without it keep running. */
-const matchingRunningPods = (
+function matchingRunningPods(
   template: PodTemplateSpec,
   mysql: Mysql,
   live: Live<StatefulSet> | undefined,
-): PodTemplateSpec =>
-  !live || installsHashing(live.spec?.template) || beginsRollingUpdate(mysql, withoutHashing(template), live)
-    ? template
-    : withoutHashing(template);
+): PodTemplateSpec {
+  if (!live || installsHashing(live.spec?.template)) return template;
+  const asRunning = withoutHashing(template);
+  return beginsRollingUpdate(mysql, asRunning, live) ? template : asRunning;
+}
 
 /**
  * Builds the StatefulSet. If no agent image is known, the live pod template is kept, so that members can

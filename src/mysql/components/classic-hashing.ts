@@ -39,7 +39,10 @@ const QUERIES = [
 
 const QUOTED = new RegExp(`${QUOTED_TEXT}|${QUOTED_NAME}`, 'g');
 
-/** True for a call outside of quotes. information_schema escapes an expression as if it were a string. */
+/**
+ * True if an expression calls MD5() or SHA1(), and does not merely mention one in a string or a quoted name.
+ * The backslashes with which information_schema escapes the expression's quotes are removed first.
+ */
 const callsHash = (expression: string): boolean =>
   /\b(md5|sha)\(/.test(expression.replace(/\\(.)/gs, '$1').replace(QUOTED, ' '));
 

@@ -10,6 +10,9 @@ export class ProtocolError extends Error {
 
 export const EMPTY: Buffer = Buffer.alloc(0);
 
+/** True if a name is printable ASCII, and so means the same in whichever character set a client logs in. */
+export const isPrintableAscii = (name: string): boolean => /^[ -~]*$/.test(name);
+
 /** Reads the fields of a packet's payload in order. Throws ProtocolError if the payload ends too early. */
 export class Reader {
   readonly #payload: Buffer;

@@ -88,7 +88,10 @@ export class SplitPlanner {
     this.#rollbacks = new HiddenRollbacks(server.procedures ?? []);
   }
 
-  /** Follows a statement, in the form in which the import will send it. */
+  /**
+   * Adds the dump's next statement to the plan of its transaction. The caller must already have applied the
+   * import's rewrites, because they change the statement's size.
+   */
   async see(statement: Statement): Promise<void> {
     const { kind, sql, part } = statement;
     const table = kind === 'rows' ? await this.#tables.stateOf(statement) : undefined;

@@ -67,7 +67,7 @@ export class Splitter {
   /** Where scanning has stopped in the current line. Only a very long line is scanned before its end. */
   #position: 'start' | 'text' | 'line comment' = 'start';
   readonly #longestInsert: number;
-  /** The amount of pending text above which to look for the next parts. */
+  /** The length in bytes at which the next attempt is made to split the unfinished statement into parts. */
   #nextCut: number;
 
   /** An INSERT of more than `longestInsert` bytes may be yielded in parts. */
