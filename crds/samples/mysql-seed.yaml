@@ -4,4 +4,4 @@ metadata:
   name: mysql-seed
 spec:
   size: 3
-  image: mysql:5.7
+  image: docker.io/library/mysql:5.7

@@ -56,6 +56,23 @@ test('every Mysql to copy has a memory limit, except one with only a size and an
   );
 });
 
+test('every image to copy names its registry, because CRI-O can refuse a short name', () => {
+  const manifests = globSync(['crds/samples/*.yaml', 'docs/example/deploy/*.yaml'], { cwd: ROOT }).map(
+    (page) => ({ page, text: readFileSync(join(ROOT, page), 'utf8') }),
+  );
+  // This matches a key in YAML or JSON and the option of `kubectl run`, but not `spec.image:` in a message.
+  const images = [...pages, ...manifests].flatMap(({ page, text }) =>
+    [...text.matchAll(/(?:(?:^[ -]*|[{,] *)"?image"?: *|--image[= ])["']?(\w[^\s"',}]*)/gm)].map(
+      ([, image = '']) => ({ page, image }),
+    ),
+  );
+  assert.ok(images.length > 20);
+  assert.deepEqual(
+    images.filter(({ image }) => !/^[\w-]+[.:][^/]+\//.test(image)),
+    [],
+  );
+});
+
 describe('the API server takes', () => {
   let api: Endpoint;
   before(async () => {

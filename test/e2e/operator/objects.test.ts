@@ -50,7 +50,7 @@ e2eTest(
     }
     const set = await at.get('statefulset', 'mysql-seed');
     assert.equal(set.spec.replicas, 3);
-    assert.equal(set.spec.template.spec.containers[0].image, 'mysql:5.7');
+    assert.equal(set.spec.template.spec.containers[0].image, seed.spec.image);
     assert.equal(mysql.status.observedGeneration, mysql.metadata.generation);
     const events = await pollCluster('an Event on the Mysql', 20, async () => {
       const all = await at.kubectl(
