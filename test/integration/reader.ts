@@ -20,7 +20,7 @@ export const SHOP = {
   apiVersion: API_VERSION,
   kind: KIND,
   metadata: { name: 'shop' },
-  spec: { size: 3, image: 'mysql:9.7' },
+  spec: { size: 3, image: 'docker.io/library/mysql:9.7' },
 } as Mysql;
 
 export interface World {
