@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
-import { CheckWarning, lastResync } from './check-operator.ts';
-import { Kubectl } from './client/kubectl.ts';
+import { type TestContext, test } from 'node:test';
+import { CheckWarning, check, lastResync } from './check-operator.ts';
+import { CommandError, Forbidden, Kubectl, Missing } from './client/kubectl.ts';
 
 const at = (time: string) => `2026-12-17T${time}:00Z`;
 const said = (now: string, last?: string, schedule = '*/5 * * * *') =>
@@ -34,3 +34,90 @@ test('a schedule that only Kubernetes can read does not vouch for an old resync'
       /T11:00.* unknown whether one is overdue .*"@every 5m"/.test(error.message),
   );
 });
+
+/** What `kubectl get` returns, by `kind/name` or by kind. Everything else is not found. */
+type Answers = Readonly<Record<string, object>>;
+
+const knativeReady = { status: { conditions: [{ type: 'Ready', status: 'True' }] } };
+const KNATIVE: Answers = { ksvc: knativeReady, apiserversource: knativeReady };
+const PLAIN: Answers = { deployment: { status: { readyReplicas: 1 } } };
+const forbidden = new Forbidden('you may not');
+const noKind = new CommandError("the server doesn't have a resource type");
+const annotations = { 'storageclass.kubernetes.io/is-default-class': 'true' };
+const COMMON: Answers = {
+  crd: {},
+  storageclasses: { items: [{ metadata: { name: 'standard', annotations } }] },
+  cronjob: {
+    spec: { schedule: '*/5 * * * *', jobTemplate: { spec: { template: { spec: { containers: [{}] } } } } },
+    status: { lastSuccessfulTime: new Date() },
+  },
+  job: { status: { succeeded: 1 } },
+};
+
+async function checked(context: TestContext, answers: Answers) {
+  const kubectl = new Kubectl({});
+  kubectl.text = async ([verb, kind = '', name]) => {
+    if (verb !== 'get') return '';
+    const answer = answers[`${kind}/${name}`] ?? answers[kind] ?? COMMON[kind] ?? new Missing('not found');
+    if (answer instanceof Error) throw answer;
+    return JSON.stringify(answer);
+  };
+  const lines: string[] = [];
+  context.mock.method(console, 'log', (line: string) => lines.push(line));
+  return { isGood: await check(kubectl, (_, text) => text), output: lines.join('\n') };
+}
+
+const lateCrd = { 'crd/mysqldatabases.example.com': new Missing('not found') };
+const CASES: readonly (readonly [string, Answers, boolean, RegExp])[] = [
+  ['with Knative', KNATIVE, true, /StorageClass: standard\n.*with Knative\n.*event source: ready/],
+  [
+    'with only the rights for Knative',
+    { ...KNATIVE, deployment: forbidden, storageclasses: forbidden },
+    true,
+    /^note .*StorageClass: unknown/m,
+  ],
+  [
+    'without the kinds of Knative',
+    { ...PLAIN, ksvc: noKind, apiserversource: noKind },
+    true,
+    /watcher: ready/,
+  ],
+  ['beside an unused Knative', PLAIN, true, /without Knative/],
+  ['beside a forbidden Knative', { ...PLAIN, ksvc: forbidden }, true, /without Knative/],
+  [
+    'without a ready watcher',
+    { ...PLAIN, 'deployment/mysql-operator-watcher': {} },
+    false,
+    /logs deployment\/mysql-operator-watcher -n/,
+  ],
+  ['without the event source', { ksvc: knativeReady }, false, /event source: not found/],
+  [
+    'halfway between the modes',
+    { ...PLAIN, apiserversource: knativeReady },
+    false,
+    /apiserversource\/mysql-operator, .*"Switch modes"/,
+  ],
+  ['without an operator', { ksvc: noKind }, false, /not installed in the namespace/],
+  ['without the rights for its mode', { deployment: forbidden }, false, /installation: you may not$/m],
+  [
+    'without a default class',
+    { ...KNATIVE, storageclasses: { items: [] } },
+    true,
+    /^note .*no default StorageClass.*kubectl annotate/m,
+  ],
+  ['with a CRD that the adapter lacks', { ...KNATIVE, ...lateCrd }, true, /restart the event adapter/],
+  ['with a CRD that the watcher lacks', { ...PLAIN, ...lateCrd }, true, /crd\.yaml$/m],
+  [
+    'with a silent Deployment',
+    { ...PLAIN, job: { status: { failed: 1 } } },
+    false,
+    /no answer\. .*get deployment/,
+  ],
+];
+
+for (const [name, answers, passes, expected] of CASES)
+  test(`the check ${passes ? 'passes' : 'fails'} ${name}`, async (context) => {
+    const { isGood, output } = await checked(context, answers);
+    assert.match(output, expected);
+    assert.equal(isGood, passes, output);
+  });

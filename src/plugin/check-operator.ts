@@ -5,12 +5,23 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import type { CronJob, Job } from 'kubernetes-types/batch/v1.d.ts';
+import type { StorageClass } from 'kubernetes-types/storage/v1.d.ts';
+import { NO_DEFAULT_CLASS, NO_DEFAULT_CLASS_REMEDY } from '../api/missing-storage-class.ts';
 import { nextRun } from '../backup/status/next-cron-run.ts';
 import { CommandError, type Kubectl, Missing } from './client/kubectl.ts';
+import { defaultClassOf } from './default-storage-class.ts';
 import { DATABASE_RESOURCE, NO_DATABASE_CRD } from './list-mysql-databases.ts';
+import {
+  type Mode,
+  modeOf,
+  OPERATOR_NAMESPACE as NAMESPACE,
+  readinessOf,
+  readWorkloads,
+  whyNoMode,
+} from './operator-mode.ts';
+import { listed } from './production-check-inputs.ts';
 import type { Paint } from './terminal-format.ts';
 
-const NAMESPACE = 'mysql-operator';
 const RESYNC = 'mysql-operator-resync';
 const RESTART_ADAPTER = 'kubectl delete pod -l eventing.knative.dev/sourceName=mysql-operator';
 /** How long to wait for the Job that sends the test event. It allows time to pull an image. */
@@ -20,16 +31,6 @@ const JOB_TIMEOUT_SECONDS = 120;
  * failed run.
  */
 const RESYNC_GRACE_MS = 600_000;
-
-interface Conditioned {
-  readonly status?: {
-    readonly conditions?: readonly {
-      readonly type: string;
-      readonly status: string;
-      readonly message?: string;
-    }[];
-  };
-}
 
 /** A finding that is printed but does not fail the check, because the operator still works. */
 export class CheckWarning extends CommandError {}
@@ -47,12 +48,8 @@ export async function check(kubectl: Kubectl, paint: Paint): Promise<boolean> {
       console.log(`${isWarning ? 'note' : paint('red', 'no  ')}  ${what}: ${error.message}`);
     }
   };
-  const isReady = async (kind: string): Promise<string> => {
-    const { status } = await kubectl.json<Conditioned>('get', kind, NAMESPACE, `--namespace=${NAMESPACE}`);
-    const ready = status?.conditions?.find(({ type }) => type === 'Ready');
-    if (ready?.status !== 'True') throw new CommandError(ready?.message ?? 'not ready');
-    return 'ready';
-  };
+  const workloads = await readWorkloads(kubectl);
+  const mode = modeOf(workloads);
   await runCheck('the definition of Mysql', async () => {
     await kubectl.text(['get', 'crd', 'mysqls.example.com']);
     return 'installed';
@@ -60,18 +57,43 @@ export async function check(kubectl: Kubectl, paint: Paint): Promise<boolean> {
   await runCheck('the definition of MysqlDatabase', async () => {
     await kubectl.text(['get', 'crd', DATABASE_RESOURCE]).catch((error: unknown) => {
       if (!(error instanceof Missing)) throw error;
+      // The watcher notices a new CRD by itself, but Knative's adapter does not.
+      const restart =
+        mode === 'with Knative'
+          ? `, then restart the event adapter: ${kubectl.typed(RESTART_ADAPTER, NAMESPACE)}`
+          : '';
       throw new CheckWarning(
-        `${NO_DATABASE_CRD}. Mysqls work without it. Apply mysql-operator-crd.yaml, then restart the event adapter: ${kubectl.typed(RESTART_ADAPTER, NAMESPACE)}`,
+        `${NO_DATABASE_CRD}. Mysqls work without it. Apply mysql-operator-crd.yaml${restart}`,
       );
     });
     return 'installed';
   });
-  await runCheck('the event source', () => isReady('apiserversource'));
-  await runCheck('the reconciler', () => isReady('ksvc'));
+  await runCheck('the default StorageClass', () => defaultClassName(kubectl));
+  await runCheck('the installation', async () => {
+    if (!mode) throw new CommandError(whyNoMode(workloads));
+    return mode;
+  });
+  for (const workload of workloads)
+    if (workload.mode === mode && workload.title)
+      await runCheck(workload.title, async () => readinessOf(workload, kubectl));
   const resync = kubectl.json<CronJob>('get', 'cronjob', RESYNC, `--namespace=${NAMESPACE}`);
   await runCheck('the last resync', async () => lastResync(await resync, kubectl, new Date()));
-  await runCheck('an event to the reconciler', async () => sendTestEvent(await resync, kubectl));
+  await runCheck('an event to the reconciler', async () => sendTestEvent(await resync, kubectl, mode));
   return isGood;
+}
+
+/**
+ * Returns the name of the default StorageClass. Throws CheckWarning if there is none or it is unknown, which
+ * is no failure because Mysqls that name a class need no default.
+ */
+async function defaultClassName(kubectl: Kubectl): Promise<string> {
+  const classes = await listed(kubectl.list<StorageClass>('storageclasses'));
+  if ('unreadable' in classes) throw new CheckWarning(`unknown: ${classes.unreadable}`);
+  const name = defaultClassOf(classes)?.metadata?.name;
+  if (name) return name;
+  throw new CheckWarning(
+    `${NO_DEFAULT_CLASS}, so no volumes are provisioned for a Mysql that is created without spec.storage.storageClassName. ${NO_DEFAULT_CLASS_REMEDY}`,
+  );
 }
 
 /**
@@ -98,7 +120,7 @@ export function lastResync({ metadata, spec, status }: CronJob, kubectl: Kubectl
  * Tests whether the reconciler starts and responds. It runs a Job from the resync CronJob's template, which
  * posts one event for a Mysql that does not exist.
  */
-async function sendTestEvent({ spec }: CronJob, kubectl: Kubectl): Promise<string> {
+async function sendTestEvent({ spec }: CronJob, kubectl: Kubectl, mode: Mode | undefined): Promise<string> {
   const namespaceOption = `--namespace=${NAMESPACE}`;
   const template = spec?.jobTemplate;
   const [container, ...others] = template?.spec?.template.spec?.containers ?? [];
@@ -121,7 +143,9 @@ async function sendTestEvent({ spec }: CronJob, kubectl: Kubectl): Promise<strin
         return `answered, ${Math.round((performance.now() - started) / 1_000)} s after the test Job was created`;
       if (status?.failed)
         throw new CommandError(
-          `no answer, even if Knative reports the Service as ready. To see why: ${kubectl.typed('kubectl get revision,pod', NAMESPACE)}`,
+          mode === 'with Knative'
+            ? `no answer, even if Knative reports the Service as ready. To see why: ${kubectl.typed('kubectl get revision,pod', NAMESPACE)}`
+            : `no answer. To see why: ${kubectl.typed('kubectl get deployment,service,pod', NAMESPACE)}`,
         );
       await pause(1_000);
     }

@@ -47,7 +47,8 @@ export async function productionFacts(kubectl: Kubectl, name: string): Promise<P
   return { mysql, now: new Date(), members, nodes, classes, rules, policies, bindings };
 }
 
-async function listed<T>(reading: Promise<readonly T[]>): Promise<Listed<T>> {
+/** Awaits a list, and returns the reason if it cannot be read. A kind that is not installed has no objects. */
+export async function listed<T>(reading: Promise<readonly T[]>): Promise<Listed<T>> {
   try {
     return await reading;
   } catch (error) {

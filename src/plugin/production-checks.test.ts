@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { parseAllDocuments } from 'yaml';
+import { NO_DEFAULT_CLASS } from '../api/missing-storage-class.ts';
 import type { Mysql } from '../api/mysql.ts';
 import { AGENT_CONTAINER, AGENT_TOKEN_VOLUME } from '../api/object-names-labels-and-ports.ts';
 import type { ProductionFacts } from './production-check-inputs.ts';
@@ -24,7 +25,13 @@ const shop = (spec: object = {}, status: object = {}) => ({
   mysql: {
     metadata: { name: 'shop', generation: 2 },
     spec: { size: 3, resources: { limits: { cpu: 1, memory: '2Gi' } }, backup, ...spec },
-    status: { observedGeneration: 2, ...protection('True'), backup: { lastVerified }, ...status },
+    status: {
+      observedGeneration: 2,
+      bootstrap: {},
+      ...protection('True'),
+      backup: { lastVerified },
+      ...status,
+    },
   } as unknown as Mysql,
 });
 const failedOn = (number: number): Change =>
@@ -76,6 +83,8 @@ const READY: ProductionFacts = {
 const judged = (change: Change) => runProductionChecks({ ...READY, ...change }, (command) => command);
 const forbidden = { unreadable: 'you may not' };
 const storage = { storageClassName: 'kept' };
+const unstarted = { bootstrap: undefined };
+const noDefault = { classes: [{ metadata: { name: 'kept' }, provisioner: 'any' }] };
 
 const inState = (reason: string): Change =>
   shop({}, { conditions: [...protection('True').conditions, { type: 'Ready', status: 'False', reason }] });
@@ -159,6 +168,23 @@ const CASES: readonly (readonly [string, Change, string])[] = [
     'no nodes, no zones',
   ],
   ['no class', { classes: [] }, 'no scratch-class'],
+  ['a new Mysql', shop({}, unstarted), ''],
+  [
+    'a new Mysql without a default class',
+    { ...shop({}, unstarted), ...noDefault },
+    'no storage-class, no scratch-class',
+  ],
+  ['one that names its class', { ...shop({ storage }, unstarted), ...noDefault }, ''],
+  [
+    'one that has inherited claims without a class',
+    { ...shop({ storage }, { members: [{ state: 'NotReady', message: NO_DEFAULT_CLASS }] }), ...noDefault },
+    'no storage-class, unknown restart',
+  ],
+  [
+    'a new Mysql and forbidden classes',
+    { ...shop({}, unstarted), classes: forbidden },
+    'unknown storage-class, unknown scratch-class',
+  ],
   ['other rules', { rules: [{ spec: { groups: [{ rules: [{ alert: 'Other' }] }] } }] }, 'no alerts'],
   ['no policy', { policies: [] }, 'no admission-policy'],
   [

@@ -2,15 +2,16 @@
  * The production readiness checks of `kubectl mysql check NAME`. docs/user/production.md lists the same
  * checks.
  */
-import type { StorageClass } from 'kubernetes-types/storage/v1.d.ts';
 import type { RestartItem } from '../api/features-awaiting-restart.ts';
 import { agentContainerOf } from '../api/find-agent-container.ts';
+import { NO_DEFAULT_CLASS, NO_DEFAULT_CLASS_REMEDY } from '../api/missing-storage-class.ts';
 import { conditionOf, type MysqlSpec, scratchClassOf } from '../api/mysql.ts';
 import { verifyName } from '../api/object-names-labels-and-ports.ts';
 import { traitsOf } from '../api/state-traits.ts';
 import { timestamp } from '../api/timestamp.ts';
 import { nextRun } from '../backup/status/next-cron-run.ts';
 import { turnsOn } from '../mysql/config/validate-and-render-options.ts';
+import { defaultClassOf } from './default-storage-class.ts';
 import type { ProductionFacts } from './production-check-inputs.ts';
 
 interface Verdict {
@@ -75,6 +76,7 @@ const CHECKS: Readonly<Record<string, ProductionCheck>> = {
   zones: (facts) => placement(facts, (hosts) => zones(facts, hosts)),
   backup: onceApplied(backup),
   restore: onceApplied(restore),
+  'storage-class': storageClass,
   'scratch-class': onceApplied(scratchClass),
   'sharing-limits': (facts, typed) =>
     isShared(facts.mysql.spec)
@@ -244,27 +246,30 @@ function restore(
       );
 }
 
+function storageClass({ mysql: { spec, status }, classes }: ProductionFacts): Verdict {
+  const missing = no(`a member's claim names no class, and ${NO_DEFAULT_CLASS}`, NO_DEFAULT_CLASS_REMEDY);
+  // The status comes first, because a claim from an earlier Mysql does not get the class that the spec names.
+  const reports = [conditionOf(status, 'Ready'), ...(status?.members ?? [])];
+  if (reports.some((report) => report?.message?.includes(NO_DEFAULT_CLASS))) return missing;
+  // A named class need not exist as an object, since volumes that are created by hand can carry any name.
+  const name = spec.storage?.storageClassName ?? status?.defaultStorageClassName;
+  if (name !== undefined) return ok(name || 'the spec asks for volumes without a class');
+  if (status?.bootstrap) return ok('no member waits for a default class');
+  if ('unreadable' in classes) return unread(classes, 'storageclasses');
+  const byDefault = defaultClassOf(classes);
+  return byDefault ? ok(`${byDefault.metadata?.name}`) : missing;
+}
+
 function scratchClass({ mysql: { spec }, classes }: ProductionFacts): Verdict {
   if (!spec.backup) return ok('none is used without backups');
   if ('unreadable' in classes) return unread(classes, 'storageclasses');
   const name = scratchClassOf(spec);
-  const used = name ? classes.find(({ metadata }) => metadata?.name === name) : defaultOf(classes);
+  const used = name ? classes.find(({ metadata }) => metadata?.name === name) : defaultClassOf(classes);
   const remedy = 'Set spec.backup.storage.storageClassName to a class with reclaimPolicy: Delete';
   if (!used) return no(`there is no ${name ? `StorageClass ${name}` : 'default StorageClass'}`, remedy);
   return used.reclaimPolicy === 'Retain'
     ? no(`${used.metadata?.name} retains a volume after each backup and verification`, remedy)
     : ok(`${used.metadata?.name} deletes its volumes`);
-}
-
-/** Returns the default StorageClass. If several are marked as default, Kubernetes uses the newest. */
-function defaultOf(classes: readonly StorageClass[]): StorageClass | undefined {
-  const created = ({ metadata }: StorageClass): string => `${metadata?.creationTimestamp}`;
-  const keys = ['storageclass', 'storageclass.beta'].map(
-    (group) => `${group}.kubernetes.io/is-default-class`,
-  );
-  return classes
-    .filter(({ metadata }) => keys.some((key) => metadata?.annotations?.[key] === 'true'))
-    .sort((one, other) => created(other).localeCompare(created(one)))[0];
 }
 
 const isShared = ({ sharing }: MysqlSpec): boolean =>

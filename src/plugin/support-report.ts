@@ -13,9 +13,18 @@ import { AGENT_CONTAINER, LABEL, SERVER_CONTAINER } from '../api/object-names-la
 import { messageOf } from '../util/error-message.ts';
 import { CommandError, Forbidden, type Kubectl } from './client/kubectl.ts';
 import { DATABASE_RESOURCE, databasesOf } from './list-mysql-databases.ts';
+import { OPERATOR_NAMESPACE } from './operator-mode.ts';
 import { shareableLog, withRedactedMessages } from './redact-logs.ts';
 
-const OPERATOR = 'mysql-operator';
+/**
+ * The kinds to collect from the operator's namespace, by file. Each mode has its own file, because kubectl
+ * fails as a whole if one kind is not installed or may not be read.
+ */
+const OPERATOR_KINDS: Readonly<Record<string, string>> = {
+  'operator.yaml': 'cronjob,job,pod',
+  'operator-knative.yaml': 'ksvc,apiserversource',
+  'operator-deployments.yaml': 'deployment,service',
+};
 /** The minimum length of a Secret value to redact. Shorter values would also match ordinary words. */
 const MIN_SECRET_LENGTH = 6;
 /**
@@ -57,13 +66,10 @@ export async function collectSupportReport(kubectl: Kubectl, name: string | unde
     add('crd-mysqldatabase.yaml', ['get', 'crd', DATABASE_RESOURCE, '-o', 'yaml']),
     // Include the namespace's own MysqlDatabases, which may refer to Mysqls in other namespaces.
     name ? undefined : add('mysqldatabases.yaml', ['get', DATABASE_RESOURCE, '-o', 'yaml']),
-    add('operator.yaml', [
-      'get',
-      'ksvc,apiserversource,cronjob,job,pod',
-      '-o',
-      'yaml',
-      `--namespace=${OPERATOR}`,
-    ]),
+    ...Object.entries(OPERATOR_KINDS).map(([file, kinds]) =>
+      add(file, ['get', kinds, '-o', 'yaml', `--namespace=${OPERATOR_NAMESPACE}`]),
+    ),
+    add('storageclasses.txt', ['get', 'storageclasses']),
   ]);
   const texts = Object.values(files);
   if (texts.every((text) => text.startsWith(NOT_READ)))
