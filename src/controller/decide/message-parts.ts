@@ -1,5 +1,6 @@
 /** Formats the parts that several status messages share. */
 
+import { NO_DEFAULT_CLASS, NO_DEFAULT_CLASS_REMEDY } from '../../api/missing-storage-class.ts';
 import { ANNOTATION } from '../../api/object-names-labels-and-ports.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { MemberView } from '../facts/member-view.ts';
@@ -17,15 +18,17 @@ export function names(memberViews: readonly Named[]): string {
 
 /**
  * Lists each member with its problem, separated by semicolons. The caller adds the full stop, so one at the
- * end of a server's or kubelet's message is removed.
+ * end of a server's or kubelet's message is removed. The remedy for a missing StorageClass follows only once.
  */
-export const describeMemberProblems = (memberViews: readonly MemberView[]): string =>
-  memberViews
+export function describeMemberProblems(memberViews: readonly MemberView[]): string {
+  const problems = memberViews
     .map(
       ({ name, state, trouble, progress }) =>
         `${name} ${trouble.replace(/[.\s]+$/, '') || `is ${state}`}${progress ? ` (${progress})` : ''}`,
     )
     .join('; ');
+  return problems.includes(NO_DEFAULT_CLASS) ? `${problems}. ${NO_DEFAULT_CLASS_REMEDY}` : problems;
+}
 
 /** Returns a sentence for each member that cannot commit, with the cause and the remedy. */
 export const describeWriteBlockers = (memberViews: readonly MemberView[]): string =>

@@ -21,9 +21,10 @@ import type {
 import { agentHealthOf, hasPublished, type MemberAgent } from '../features/agent/facts.ts';
 import { lagOf } from '../features/lag/facts.ts';
 import type { Observed } from '../observe/observed.ts';
+import { awaitsDefaultClass, lacksClassPhrase } from './claim-without-class.ts';
 import { describeJoinProgress } from './join-progress.ts';
 import { type MemberConfig, memberConfig } from './member-config-state.ts';
-import { podTrouble } from './pod-trouble.ts';
+import { type PodTrouble, podTrouble, whyUnscheduled } from './pod-trouble.ts';
 import { type Unresponsiveness, unresponsivenessInOutage } from './unresponsive-member.ts';
 import { blockedText, blockerOf } from './write-blockers.ts';
 
@@ -253,7 +254,13 @@ const isSameMember = (peer: Peer, name: string, report: SuccessfulReport | undef
  * Returns why the member's pod does not run or does not exist. Only an Event of the StatefulSet says why a
  * pod cannot be created.
  */
-function troubleOf(pod: Live<Pod> | undefined, { at, children, warnings }: Observed) {
+function troubleOf(
+  pod: Live<Pod> | undefined,
+  { at, children, claims, warnings }: Observed,
+): PodTrouble | undefined {
+  const claim = pod && claims.find(({ metadata }) => metadata.name === `data-${pod.metadata.name}`);
+  if (claim && awaitsDefaultClass(claim) && whyUnscheduled(pod))
+    return { why: lacksClassPhrase(claim.metadata.name), stuck: true };
   if (pod) return podTrouble(pod, at, warnings[pod.metadata.uid]);
   const warning = warnings[children.statefulSet?.metadata.uid ?? ''];
   if (!warning) return { why: 'has no pod', stuck: false };

@@ -5,7 +5,7 @@ import { aCluster } from '../../../test/support/cluster.ts';
 import { aRun } from '../../../test/support/jobs.ts';
 import type { Cluster } from '../../kubernetes/client-interface.ts';
 import { restoreJob } from '../features/backup/desired-restore.ts';
-import { findStalledJobs } from '../observe/find-stalled-jobs.ts';
+import { findStalledJobs, type StalledJob } from '../observe/find-stalled-jobs.ts';
 import { jobOutcomeOfPod } from './finished-job-outcomes.ts';
 import { pendingJobsOf } from './pending-jobs.ts';
 
@@ -95,4 +95,21 @@ test('a seed that runs is idle while its server lacks the image', async () => {
   };
   assert.equal(await idleWith({ waiting: { reason: 'ImagePullBackOff' } }), 1);
   assert.equal(await idleWith({ running: {} }), 0);
+});
+
+test('a restore and a backup name a missing default StorageClass, with the remedy', () => {
+  const observed = aCluster().observed();
+  const { metadata } = aRun({ job: 'restore', ended: 60 });
+  const job = { ...restoreJob(observed.mysql, {}, 'operator:1'), metadata };
+  const restore = { metadata, spec: job.spec?.template.spec ?? assert.fail() };
+  const unbound = 'no persistent volumes available for this claim and no storage class is set';
+  const said = (pod: StalledJob['pod'], cause?: string, spec = {}) => {
+    const claims = [{ metadata: { ...metadata, name: 'data-db-0' }, spec, status: { phase: 'Pending' } }];
+    const jobs = { ...observed.jobs, idle: [{ job, pod, since: 0, cause }] };
+    return pendingJobsOf({ ...observed, claims, jobs })[0]?.message ?? '';
+  };
+  assert.match(said(restore), /data-db-0 names no class.* no default StorageClass\. Run kubectl annotate/);
+  assert.match(said(restore, unbound, { storageClassName: '' }), /has no node/);
+  assert.match(said({ metadata }, unbound), /-data names no class.* no default StorageClass/);
+  assert.match(said({ metadata }), /has no node/);
 });

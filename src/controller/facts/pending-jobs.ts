@@ -4,10 +4,18 @@
  */
 import type { ContainerStatus, Pod } from 'kubernetes-types/core/v1.d.ts';
 import { controllerOf, type Live } from '../../api/kubernetes-object.ts';
+import { NO_DEFAULT_CLASS_REMEDY } from '../../api/missing-storage-class.ts';
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { containerStatusesOf, terminationDeadlineMs } from '../../api/pod-termination-times.ts';
-import { hasNode, type StalledJob, stepsOf, USUAL_WAIT_MS } from '../observe/find-stalled-jobs.ts';
+import {
+  dataClaimOf,
+  hasNode,
+  type StalledJob,
+  stepsOf,
+  USUAL_WAIT_MS,
+} from '../observe/find-stalled-jobs.ts';
 import type { Observed } from '../observe/observed.ts';
+import { awaitsDefaultClass, lacksClassPhrase } from './claim-without-class.ts';
 import { sentence } from './format-sentence.ts';
 import { STARTING_REASONS } from './pod-trouble.ts';
 
@@ -37,11 +45,7 @@ function obstacleOf({ job, pod, since, cause }: StalledJob, observed: Observed):
   if (failure || at.getTime() - since < USUAL_WAIT_MS) return failure;
   if (job.spec?.suspend) return 'is suspended';
   if (!pod) return whyNoPod(job, observed);
-  if (!hasNode(pod)) {
-    const scheduler = pod.status?.conditions?.find(({ type }) => type === 'PodScheduled')?.message;
-    const causes = [cause, scheduler].flatMap((one) => (one ? sentence(one) : []));
-    return `has no node: ${causes.join(' ') || 'the scheduler has not placed its pod'}`;
-  }
+  if (!hasNode(pod)) return whyNoNode(pod, cause, observed);
   const sidecar = pod.status?.containerStatuses?.find(({ state }) => state?.running);
   if (sidecar && stepsOf(job, pod).every(({ state }) => state?.terminated))
     return `cannot end: the injected container ${sidecar.name} still runs. Turn its injection off in spec.jobPodTemplate`;
@@ -63,6 +67,17 @@ export const stuckPodOf = (
       controllerOf(pod)?.uid === metadata.uid &&
       at.getTime() - overdueMs > (terminationDeadlineMs(pod) ?? Infinity),
   );
+
+function whyNoNode(pod: Live<Pod>, cause: string | undefined, { claims }: Observed): string {
+  const name = dataClaimOf(pod);
+  const claim = claims.find(({ metadata }) => metadata.name === name);
+  // The operator does not read the claim of a scratch volume, so the words of its FailedBinding Event decide.
+  if (claim ? awaitsDefaultClass(claim) : cause?.includes('no storage class is set'))
+    return `${lacksClassPhrase(name)}. ${NO_DEFAULT_CLASS_REMEDY}`;
+  const scheduler = pod.status?.conditions?.find(({ type }) => type === 'PodScheduled')?.message;
+  const causes = [cause, scheduler].flatMap((one) => (one ? sentence(one) : []));
+  return `has no node: ${causes.join(' ') || 'the scheduler has not placed its pod'}`;
+}
 
 function whyNoPod(job: StalledJob['job'], observed: Observed): string | undefined {
   const { spec, status = {} } = job;

@@ -70,7 +70,8 @@ export function podTrouble(pod: Pod, now: Date, warning?: string): PodTrouble | 
 const redactedMessage = (message: string): string =>
   message.startsWith('mysqld does not take its settings: ') ? message : redactedEntry(message);
 
-function whyUnscheduled({ status }: Pod): string | undefined {
+/** Returns the scheduler's reason if it has refused the pod. */
+export function whyUnscheduled({ status }: Pod): string | undefined {
   const refusal = status?.conditions?.find((one) => one.type === 'PodScheduled' && one.status === 'False');
   return refusal && `cannot be scheduled: ${refusal.message ?? refusal.reason ?? 'no reason given'}`;
 }

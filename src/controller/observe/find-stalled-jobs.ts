@@ -51,6 +51,11 @@ export function stepsOf({ spec }: Job, pod: Pod): readonly ContainerStatus[] {
 
 export const hasNode = ({ spec, status }: Pod): boolean => Boolean(spec?.nodeName ?? status?.startTime);
 
+/** Returns the name of the claim that a Job's pod fills: a member's claim, or that of its scratch volume. */
+export const dataClaimOf = ({ metadata, spec }: Live<Pod>): string =>
+  spec?.volumes?.find(({ name }) => name === 'data')?.persistentVolumeClaim?.claimName ??
+  `${metadata.name}-data`;
+
 function idleOf(job: Live<Job>, pods: readonly Live<Pod>[]): StalledJob | undefined {
   const { metadata, status } = job;
   const own = pods.filter((pod) => controllerOf(pod)?.uid === metadata.uid);
@@ -92,8 +97,7 @@ async function causeOf(
   if (hasNode(pod) || now.getTime() - since < USUAL_WAIT_MS) return undefined;
   // Read the claim's Events, because the pod's status shows nothing for ten minutes while a volume is
   // provisioned for the chosen node.
-  const data = pod.spec?.volumes?.find(({ name }) => name === 'data');
-  const claim = data?.persistentVolumeClaim?.claimName ?? `${pod.metadata.name}-data`;
+  const claim = dataClaimOf(pod);
   const events = await eventsOf('PersistentVolumeClaim', claim);
   const last = events.at(-1);
   // A storage quota rejects the claim itself, so only the pod has an Event.
