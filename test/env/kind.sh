@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
 # Makes a kind cluster with Knative Serving, Kourier and Eventing, and the images of MySQL and the S3 server that the tests start.
-# Needs docker with 4 CPUs, kind and kubectl. Prints the variables for the tests. To remove it: kind delete cluster --name mysql-operator
+# Needs docker with 4 CPUs, kind 0.31 or later, kubectl and curl. Prints the variables for the tests. To remove it: kind delete cluster --name mysql-operator
 set -euo pipefail
 NAME=mysql-operator
 MIN_CPUS=4 # Knative and the control plane alone request more than 2, all on one node
+NODE_IMAGE=docker.io/kindest/node:v1.34.3@sha256:08497ee19eace7b4b5348db5c6a1591d7752b164530a36f855cb0f2bdcbadd48
 SERVING=https://github.com/knative/serving/releases/download/knative-v1.22.1
 KOURIER=https://github.com/knative-extensions/net-kourier/releases/download/knative-v1.22.1
 EVENTING=https://github.com/knative/eventing/releases/download/knative-v1.22.2
-for program in docker kind kubectl; do
+for program in curl docker kind kubectl; do
   command -v "$program" >/dev/null || { echo "this needs $program on the PATH" >&2; exit 1; }
 done
 cpus=$(docker info --format '{{.NCPU}}')
@@ -21,7 +22,7 @@ export KUBECONFIG=$cache/kind.kubeconfig # never the cluster that the user works
 
 {
   if kind get clusters | grep -x "$NAME"; then kind export kubeconfig --name "$NAME"; else
-    kind create cluster --name "$NAME" --wait 5m --config - <<<'{ kind: Cluster, apiVersion: kind.x-k8s.io/v1alpha4, nodes: [{ role: control-plane }, { role: worker }] }'
+    kind create cluster --name "$NAME" --image "$NODE_IMAGE" --wait 5m --config - <<<'{ kind: Cluster, apiVersion: kind.x-k8s.io/v1alpha4, nodes: [{ role: control-plane }, { role: worker }] }'
     kubectl taint node "$NAME-control-plane" node-role.kubernetes.io/control-plane-
   fi
   kubectl cordon "$NAME-worker" # only for the tests that take it away
@@ -29,9 +30,11 @@ export KUBECONFIG=$cache/kind.kubeconfig # never the cluster that the user works
   kubectl wait crd --all --for=condition=Established --timeout=60s
   kubectl apply -f "$SERVING/serving-core.yaml" -f "$EVENTING/eventing-core.yaml"
   kubectl wait deployment --all --all-namespaces --for=condition=Available --timeout=300s
-  kubectl apply -f "$KOURIER/kourier.yaml"
-  kubectl patch configmap config-network --namespace knative-serving --type merge \
+  # Knative's webhook can refuse connections for a moment after its Deployment is Available.
+  retry() { for _ in {1..30}; do "$@" && return; sleep 2; done; return 1; }
+  retry kubectl patch configmap config-network --namespace knative-serving --type merge \
     --patch '{"data":{"ingress-class":"kourier.ingress.networking.knative.dev"}}'
+  curl -fsSL "$KOURIER/kourier.yaml" | sed 's/type: LoadBalancer/type: ClusterIP/' | kubectl apply -f -
   kubectl wait deployment --all --all-namespaces --for=condition=Available --timeout=300s
   # now, so that no download counts against the timeout of a test
   for image in mysql:8.4 mysql:9 mysql:9.7 versity/versitygw:v1.8.0; do

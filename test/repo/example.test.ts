@@ -20,8 +20,9 @@ test('the example is type-checked against the versions that it installs', () => 
   assert.deepEqual(packages[''].dependencies, example.dependencies);
 });
 
-test('the tutorial installs the Knative that the workflows test', () => {
-  const releases = (path: string) => read(path).match(/\w+=https:.*knative-v.*/g) ?? assert.fail(path);
+test('the tutorial installs the Kubernetes and Knative that the workflows test', () => {
+  const releases = (path: string) =>
+    read(path).match(/\w+=https:.*knative-v.*|NODE_IMAGE=.*/g) ?? assert.fail(path);
   assert.deepEqual(releases('docs/user/tutorial.md'), releases('test/env/kind.sh'));
 });
 
