@@ -41,7 +41,7 @@ const WORKLOADS: readonly Workload[] = [
   { mode: 'without Knative', kind: 'deployment', name: 'mysql-operator-archive', title: 'the archiver' },
 ];
 
-/** Reads the workloads of both modes. Errors are returned, since a user needs the rights for only one mode. */
+/** Reads the workloads of both modes. Errors are returned, since a user needs rights for only one. */
 export const readWorkloads = (kubectl: Kubectl): Promise<readonly SeenWorkload[]> =>
   Promise.all(
     WORKLOADS.map(async (workload) => {

@@ -47,7 +47,7 @@ export async function productionFacts(kubectl: Kubectl, name: string): Promise<P
   return { mysql, now: new Date(), members, nodes, classes, rules, policies, bindings };
 }
 
-/** Awaits a list, and returns the reason if it cannot be read. A kind that is not installed has no objects. */
+/** Returns a list, or the reason why it cannot be read. A kind that is not installed has no objects. */
 export async function listed<T>(reading: Promise<readonly T[]>): Promise<Listed<T>> {
   try {
     return await reading;

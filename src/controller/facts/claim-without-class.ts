@@ -1,5 +1,5 @@
 /**
- * Recognises a pod that waits for its volume because the cluster has no default StorageClass. Kubernetes writes
+ * Recognises a claim that stays unbound because the cluster has no default StorageClass. Kubernetes writes
  * the default into every unbound claim that names no class, so the operator need not read StorageClasses.
  */
 import type { PersistentVolumeClaim } from 'kubernetes-types/core/v1.d.ts';
