@@ -128,6 +128,15 @@ spec:
             summary: The operator accepts no events, or its resync does not run
             description: No run of the resync has succeeded for 15 minutes. It runs every five
             runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlresyncfailing
+        - alert: MysqlOperatorDown
+          # These Deployments exist only without Knative. Those of Knative have other names, and may be at zero.
+          expr: max by (deployment) (kube_deployment_status_replicas_available{namespace="mysql-operator", deployment=~"mysql-operator(-archive|-watcher)?"}) == 0
+          for: 5m
+          labels: { severity: critical }
+          annotations:
+            summary: The operator's Deployment {{ $labels.deployment }} has no ready pod
+            description: For five minutes, the reconciler, archiver or watcher of an installation without Knative has had no ready pod
+            runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqloperatordown
         - alert: MysqlEventsRefused
           # no rate: where little happens, the first event that is refused may be the only one
           expr: |

@@ -86,7 +86,10 @@ test('a pooler shows its report to the operator and to monitoring but not to cli
   assert.deepEqual(peersOf(SQL_PORT), [operator, client]);
   assert.deepEqual(peersOf(POOLER_STATUS_PORT), [operator, prometheus]);
   const toGateways = rulesOf('members', {}).egress?.find(({ to }) => to?.[0]?.namespaceSelector);
-  assert.deepEqual(egress?.at(-1), toGateways ?? assert.fail());
+  assert.deepEqual(egress?.slice(-2), [
+    toGateways,
+    { to: [operator], ports: [{ protocol: 'TCP', port: 8_080 }] },
+  ]);
 });
 
 test('the ports to the outside are those of the store, its proxy, the source and the API server', () => {

@@ -3,16 +3,15 @@ import { join, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { Misused, runScriptCli, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
-import { wireTo } from '../contract/http.ts';
 import { freshNamespace } from '../e2e/support/e2e.ts';
 import { kubectl, kubectlWith, pollCluster } from '../e2e/support/kubectl.ts';
 import { FUNCTION_PODS, NAMESPACE, TEST_LABEL } from '../e2e/support/names.ts';
 import { asleep, buildImage, functionPods, install, writeOverlay } from '../e2e/support/operator.ts';
-import { lightMysql } from '../e2e/support/samples.ts';
 import { onNode } from '../e2e/support/tools.ts';
 import { type Spread, spreadOf } from '../support/spread.ts';
 import { type BackupCost, costOfBackup, residentIn } from './backup.ts';
 import { costOfChanges } from './changes.ts';
+import { eventToFirstWrite } from './first-write.ts';
 import { costOfKill } from './kill.ts';
 import { containerMemory } from './kubelet-stats.ts';
 import { drawPairs, FAILOVERS, NAMED, type Pair, parsePair, SYNTAX } from './pairs/pair.ts';
@@ -23,6 +22,7 @@ import { costOfSleep } from './sleep.ts';
 import { soakTable } from './soak-report.ts';
 import { playSoak } from './soak-run.ts';
 import { costOfDatabases } from './tenant-databases.ts';
+import { costWithoutKnative } from './without-knative.ts';
 import { type Options, playWorkload, WORKLOAD_PARTS, worstOf } from './workload.ts';
 
 const HELP = `npm run bench:cluster -- [options]
@@ -48,6 +48,8 @@ into the namespace ${NAMESPACE} and leaves it there.
   --pooler-image NAME unused: poolers run in the operator's image
   --only databases    only how long a MysqlDatabase takes to its first login, and what 500 cost a reconcile
   --only changes      only how soon an edited object is repaired, and a Secret among 500 MysqlDatabases is acted on
+  --only without-knative
+                      only how soon an operator without Knative is installed, reacts, and with CLUSTER_POWER leaves a lost node
   --only wake, --only agent
                       other names for sleep and rest
   --from REF          unused
@@ -105,6 +107,7 @@ const WAITS = new Map<string, (...args: Parameters<typeof costOfKill>) => Promis
   ['kill', costOfKill],
   ['databases', costOfDatabases],
   ['changes', costOfChanges],
+  ['without-knative', costWithoutKnative],
 ]);
 const PARTS = [
   'rest',
@@ -161,7 +164,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   const image = values.image ?? buildImage(work);
   // standard output is for the result only
   const tell = (text: string) => console.error(text);
-  await install(writeOverlay(join(work, 'overlay'), image));
+  await install(writeOverlay(join(work, 'overlay'), image, baseFor(values)));
   if (parts || values.only === 'soak') {
     const dumps = join(work, 'workload', new Date().toISOString().replaceAll(':', '').slice(0, 17));
     process.env.CLUSTER_SUITE = JSON.stringify({
@@ -226,13 +229,15 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
       console.log(values.json ? JSON.stringify(cost) : lines.join('\n'));
       return;
     }
-    const wire = await wireTo(process.env.KUBECONFIG ?? '');
-    const numbers = await measure(new Bench(wire), rounds, tell);
+    const numbers = await measure(new Bench(), rounds, tell);
     console.log(values.json ? JSON.stringify(numbers) : table(numbers));
   } finally {
     await kubectl('delete', 'namespace', BENCH, '--wait=false');
   }
 }
+
+const baseFor = ({ only }: Values<typeof OPTIONS>) =>
+  only === 'without-knative' ? 'base-without-knative' : 'base';
 
 function defaultRounds({ only, pair }: Values<typeof OPTIONS>): string {
   if (pair) return '1';
@@ -330,36 +335,6 @@ function benchObjects(image: string) {
 }
 
 class Bench {
-  readonly #wire: Awaited<ReturnType<typeof wireTo>>;
-  #made = 0;
-
-  constructor(wire: Awaited<ReturnType<typeof wireTo>>) {
-    this.#wire = wire;
-  }
-
-  /** Milliseconds from the creation of a Mysql to that of its first object. */
-  async eventToFirstWrite(): Promise<number> {
-    this.#made += 1;
-    const name = `bench-${process.pid}-${this.#made}`;
-    const secrets = `/api/v1/namespaces/${BENCH}/secrets`;
-    const { body: list } = await this.#wire.call('GET', secrets);
-    // the function creates the Secret first
-    const query = { resourceVersion: list.metadata.resourceVersion, timeoutSeconds: '120' };
-    const watch = this.#wire.watch(secrets, query);
-    const first = (async () => {
-      for await (const { object } of watch)
-        if (object.metadata.name === `${name}-credentials`) return performance.now();
-      throw new Error(`nothing was made for ${name} within two minutes`);
-    })();
-    const made = performance.now();
-    const path = `/apis/example.com/v1alpha1/namespaces/${BENCH}/mysqls`;
-    const { status } = await this.#wire.call('POST', path, { body: lightMysql(name) });
-    if (status !== 201) throw new Error(`making a Mysql was answered ${status}`);
-    const at = await first;
-    await watch.return(undefined);
-    return at - made;
-  }
-
   /** Milliseconds, by the clock of the pod that sends the request. */
   async requestTo(service: string): Promise<number> {
     const url = `http://${service}.${BENCH}.svc.cluster.local/`;
@@ -392,7 +367,7 @@ async function measure(bench: Bench, rounds: number, tell: (text: string) => voi
   for (let round = 1; round <= rounds; round += 1) {
     await asleep();
     await bench.emptyAsleep();
-    cold.push(await bench.eventToFirstWrite());
+    cold.push(await eventToFirstWrite(BENCH));
     const up = performance.now();
     for (const [name, times] of Object.entries(empty)) times.push(await bench.requestTo(name));
     await asleep();
@@ -401,11 +376,11 @@ async function measure(bench: Bench, rounds: number, tell: (text: string) => voi
     tell(`round ${round}: ${Math.round(cold.at(-1) ?? 0)} ms to the first write, ${last.join(', ')}`);
   }
   const rest = await memoryOf({ adapter: [NAMESPACE, 'eventing.knative.dev/sourceName=mysql-operator'] });
-  await bench.eventToFirstWrite();
+  await eventToFirstWrite(BENCH);
   const warm: number[] = [];
   for (let round = 1; round <= rounds; round += 1) {
     await pause(500);
-    warm.push(await bench.eventToFirstWrite());
+    warm.push(await eventToFirstWrite(BENCH));
   }
   await bench.requestTo(EMPTY);
   const work = await memoryOf({

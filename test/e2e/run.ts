@@ -37,6 +37,8 @@ namespaces of its own for everything else, and removes both at the end.
   --rounds N            how often the suite mysql kills a primary (1); its test register has five rounds at least. For how many
                         minutes the suite monitoring scrapes everything; from 10 on, its alerts are as patient as they should be
   --at-once N           of how many clusters at the same moment (4)
+  --without-knative     install the operator without Knative, which the cluster then need not have. Use --only to leave out
+                        the tests of Knative and of scaling to zero
   --keep                leave the operator installed, also over one that is there
   --no-wait             with --keep, do not wait at the end until the pods of the tests are gone
   --help                this text
@@ -69,6 +71,7 @@ const OPTIONS = {
   rounds: { type: 'string', default: '1' },
   'at-once': { type: 'string', default: '4' },
   retries: { type: 'string', default: '0' },
+  'without-knative': { type: 'boolean', default: false },
   keep: { type: 'boolean', default: false },
   'no-wait': { type: 'boolean', default: false },
 } as const;
@@ -88,7 +91,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<number> {
     if (found.length === 0) throw new Misused(`--only: there are no tests called ${name}`);
     return found;
   });
-  await assertUsable(values.keep);
+  await assertUsable(values);
   mkdirSync(WORK, { recursive: true });
   const image = values.image ?? buildImage(WORK);
   const suite: Suite = {
@@ -102,7 +105,11 @@ async function main(values: Values<typeof OPTIONS>): Promise<number> {
     stateMetricsImage: values['state-metrics-image'],
     from: values.from,
     log: join(WORK, 'function.log'),
-    overlay: writeOverlay(join(WORK, 'overlay'), image),
+    overlay: writeOverlay(
+      join(WORK, 'overlay'),
+      image,
+      values['without-knative'] ? 'base-without-knative' : 'base',
+    ),
     dumps: join(WORK, 'failed'),
   };
   rmSync(suite.dumps, { recursive: true, force: true });
@@ -133,9 +140,12 @@ const started = performance.now();
 const progress = (text: string): void =>
   console.log(`[${Math.round((performance.now() - started) / 1_000)}s] ${text}`);
 
-async function assertUsable(keep: boolean): Promise<void> {
+async function assertUsable({
+  keep,
+  'without-knative': withoutKnative,
+}: Values<typeof OPTIONS>): Promise<void> {
   const kinds = ['services.serving.knative.dev', 'apiserversources.sources.knative.dev'];
-  await kubectl('get', 'crd', '-o', 'name', ...kinds);
+  if (!withoutKnative) await kubectl('get', 'crd', '-o', 'name', ...kinds);
   const active = ['get', 'namespace', '-l', TEST_LABEL, '--field-selector=status.phase=Active', '-o', 'name'];
   if ((await kubectl(...active)) !== '') {
     throw new Misused(

@@ -43,6 +43,9 @@ const RESYNC = 'namespace="mysql-operator", cronjob="mysql-operator-resync"';
 const answers = (code: number) =>
   `http_client_request_duration_seconds_count{server_address="mysql-operator.mysql-operator.svc.cluster.local", http_response_status_code="${code}"}`;
 
+const readyPods = (deployment: string) =>
+  `kube_deployment_status_replicas_available{namespace="mysql-operator", deployment="${deployment}"}`;
+
 /** A volume of 100 bytes. */
 const volume = (claim: string, available: string): Series => ({
   [`kubelet_volume_stats_capacity_bytes{namespace="web", persistentvolumeclaim="${claim}"}`]: always(100),
@@ -261,6 +264,17 @@ const CASES: readonly (readonly [string, Series, readonly string[]])[] = [
     'a function that cannot answer the only event for hours',
     but({ [answers(204)]: always(100), [answers(504)]: lately(20, 1) }),
     ['MysqlEventsRefused'],
+  ],
+  [
+    'a watcher without a ready pod',
+    but({ [readyPods('mysql-operator-watcher')]: always(0) }),
+    ['MysqlOperatorDown'],
+  ],
+  ['a reconciler that runs as a Deployment', but({ [readyPods('mysql-operator')]: always(1) }), []],
+  [
+    'a reconciler that Knative has scaled to zero',
+    but({ [readyPods('mysql-operator-00001-deployment')]: always(0) }),
+    [],
   ],
   ['a function that refuses one event among others', but({ [answers(503)]: lately(20, 1) }), []],
   ['a volume that is nearly full', but(volume('data-shop-0', always(5))), ['MysqlVolumeFilling']],

@@ -10,13 +10,16 @@ import { after, before, describe, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { parseAllDocuments } from 'yaml';
+import { networkPolicy } from '../../src/controller/desired/network-policies.ts';
 import { KubernetesCluster, serveApi } from '../../src/dev/fakes/kubernetes/index.ts';
+import { matchesLabelSelector } from '../../src/kubernetes/match-label-selector.ts';
 import { PROGRAMS } from '../../src/tools/build/bundle.ts';
 import { OWN_ARCHITECTURE } from '../../src/tools/build/image-layers.ts';
 import { BASE, buildMultiArchImage } from '../../src/tools/release/build-multi-arch-image.ts';
 import { type Released, release } from '../../src/tools/release/build-release-files.ts';
 import { aPlatform } from '../support/base-image.ts';
 import { requires, requiresKubectl } from '../support/requires.ts';
+import { aMysql, someSettings } from '../support/settings.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: manifests of many kinds, looked into by assertions only
 type Manifest = any;
@@ -115,8 +118,8 @@ describe('the release', { skip: withoutKubectl }, () => {
       assert.equal(digestOf(unpacked(blob(digest))), digest);
       assert.equal(released.image, `registry.example.com/mysql-operator:1.2.3@${digest}`);
       assert.equal(annotations['io.containerd.image.name'], 'registry.example.com/mysql-operator:1.2.3');
-      const named = read('mysql-operator.yaml').match(/(?<=image: ).+/g);
-      assert.deepEqual(new Set(named), new Set([released.image]));
+      for (const file of ['mysql-operator.yaml', 'mysql-operator-without-knative.yaml'])
+        assert.deepEqual(new Set(read(file).match(/(?<=image: ).+/g)), new Set([released.image]));
     });
 
     const platforms = (): Manifest[] => json(blob(json('index.json').manifests[0].digest)).manifests;
@@ -201,6 +204,34 @@ describe('the release', { skip: withoutKubectl }, () => {
       const { 'Namespace mysql-operator': _, ...expected } = objectsOf(stdout);
       for (const crd of CRDS) expected[crd].metadata.annotations = { 'helm.sh/resource-policy': 'keep' };
       assert.deepEqual(await template('--set', 'monitoring=true'), expected);
+    });
+
+    test('makes the objects of the file without Knative on request, and not for earlier values', async () => {
+      const { 'Namespace mysql-operator': _, ...expected } = objectsOf(
+        read('mysql-operator-without-knative.yaml'),
+      );
+      const objects = Object.entries(await template('--set', 'knative=false,leaveLostNodes=true'));
+      assert.deepEqual(
+        Object.fromEntries(objects.filter(([key]) => !/^(Custom|Validating)/.test(key))),
+        expected,
+      );
+      assert.deepEqual(await template('--set', 'knative=null'), await template());
+    });
+
+    test('gives the Deployments the same settings as the Knative Services', async () => {
+      const values =
+        'image=own:1,platformIds=true,memberRouting=false,allowedEndpoints={aws},proxy.NO_PROXY=a';
+      const [services, deployments] = [
+        await template('--set', values),
+        await template('--set', `${values},knative=false`),
+      ];
+      const containerOf = ({ spec }: Manifest) => spec.template.spec.containers[0];
+      for (const name of ['mysql-operator', 'mysql-operator-archive']) {
+        const { readinessProbe: _, ...expected } = containerOf(services[`Service ${name}`]);
+        assert.partialDeepStrictEqual(containerOf(deployments[`Deployment ${name}`]), expected);
+      }
+      const { image, env } = containerOf(deployments['Deployment mysql-operator-watcher']);
+      assert.deepEqual([image, env.map(({ name }: Manifest) => name)], ['own:1', ['NODE_OPTIONS', 'K_SINK']]);
     });
 
     test('puts each value where it belongs', async () => {
@@ -396,6 +427,43 @@ describe('the release', { skip: withoutKubectl }, () => {
       copyFileSync(join(output, 'kubectl-mysql'), join(folder, 'kubectl-mysql'));
       assert.equal((await run(join(folder, 'kubectl-mysql'), ['--version'])).stdout, '1.2.3\n');
     }
+  });
+
+  describe('has a file without Knative', () => {
+    const objects = () => objectsOf(read('mysql-operator-without-knative.yaml'));
+
+    test("that needs none of Knative's kinds, and whose pods leave a lost node at once", () => {
+      assert.doesNotMatch(
+        Object.values(objects())
+          .map(({ apiVersion }) => apiVersion)
+          .join(),
+        /knative/,
+      );
+      for (const name of ['mysql-operator', 'mysql-operator-archive', 'mysql-operator-watcher'])
+        assert.partialDeepStrictEqual(objects()[`Deployment ${name}`].spec.template.spec.tolerations, [
+          { key: 'node.kubernetes.io/unreachable', tolerationSeconds: 0 },
+        ]);
+    });
+
+    test("whose reconciler and archiver are admitted by a Mysql's NetworkPolicies, in both directions", () => {
+      const { spec } = networkPolicy('members', aMysql({ networkPolicy: {} }), someSettings());
+      const { ingress, egress }: Manifest = spec;
+      for (const name of ['mysql-operator', 'mysql-operator-archive']) {
+        const { labels } = objects()[`Deployment ${name}`].spec.template.metadata;
+        const portsIn = (rules: Manifest[]) =>
+          rules
+            .filter(({ from, to }) =>
+              (from ?? to)?.some(
+                ({ podSelector }: Manifest) => podSelector && matchesLabelSelector(podSelector, labels),
+              ),
+            )
+            .flatMap(({ ports }) => ports.map(({ port }: Manifest) => port));
+        const [{ targetPort }] = objects()[`Service ${name}`].spec.ports;
+        assert.ok(portsIn(ingress).includes(3_306));
+        assert.deepEqual(portsIn(egress), [targetPort]);
+        assert.equal(objects()['NetworkPolicy mysql-operator'].spec.ingress[0].ports[0].port, targetPort);
+      }
+    });
   });
 
   test('has both CRDs in one file', () => {

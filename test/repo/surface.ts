@@ -79,7 +79,7 @@ export async function surface(): Promise<Readonly<Record<string, readonly string
     'Secret keys': ['db-credentials', 'db-certificate', 'db-app', 'shop-web-app'].flatMap((name) =>
       Object.keys(stage.live('Secret', name).data).map((key) => `${name} ${key}`),
     ),
-    'installed objects': globSync('knative/base/*.yaml', { cwd: ROOT })
+    'installed objects': globSync('knative/base*/*.yaml', { cwd: ROOT })
       .flatMap((file) => parseAllDocuments(read(file)).map((document) => document.toJS()))
       .flatMap(({ kind, metadata }) => (metadata ? `${kind} ${metadata.name}` : [])),
     'variables of the function': reconcilerVariables().map(([name]) => name),

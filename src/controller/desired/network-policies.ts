@@ -30,6 +30,7 @@ import { ownedMetadata } from './owner-references.ts';
 
 const NAMESPACE = 'kubernetes.io/metadata.name';
 const HTTPS = 443;
+const OPERATOR_PORT = 8_080;
 
 const tcp = (ports: readonly number[]): NetworkPolicyPort[] =>
   [...new Set(ports)].map((port) => ({ protocol: 'TCP', port }));
@@ -114,10 +115,14 @@ export function networkPolicy(kind: PodKind, mysql: Mysql, settings: DesiredSett
   const members = { podSelector: { matchLabels: selectorLabels(name) } };
   const jobs = { podSelector: { matchLabels: jobSelector(name) } };
   const pooler = { podSelector: { matchLabels: poolerSelector(name) } };
+  // The pods of the reconciler and the archiver have this label with and without Knative.
   const operator: NetworkPolicyPeer = {
     namespaceSelector: { matchLabels: { [NAMESPACE]: settings.namespace ?? 'mysql-operator' } },
     podSelector: { matchExpressions: [{ key: 'serving.knative.dev/service', operator: 'Exists' }] },
   };
+  // Events go through Knative's gateway, or directly to the operator's pods. Both paths are always open, so
+  // that the policies need not change with the way in which the operator is installed.
+  const toOperator = [GATEWAY, { to: [operator], ports: tcp([OPERATOR_PORT]) }];
   const toMembers = (...ports: number[]): NetworkPolicyEgressRule => ({ to: [members], ports: tcp(ports) });
   const rules = {
     members: {
@@ -132,7 +137,7 @@ export function networkPolicy(kind: PodKind, mysql: Mysql, settings: DesiredSett
       egress: [
         DNS,
         toMembers(SQL_PORT, GROUP_PORT_57, ADMIN_PORT),
-        GATEWAY,
+        ...toOperator,
         ...toAnyHost([
           ...(settings.memberRouting && hasSeveralMembers(mysql) ? API_SERVER_PORTS : []),
           ...sqlPorts(spec.follow),
@@ -155,7 +160,7 @@ export function networkPolicy(kind: PodKind, mysql: Mysql, settings: DesiredSett
         ...from([operator, ...clients], SQL_PORT),
         ...from([operator, ...metrics], POOLER_STATUS_PORT),
       ],
-      egress: [DNS, toMembers(SQL_PORT), GATEWAY],
+      egress: [DNS, toMembers(SQL_PORT), ...toOperator],
     },
   };
   return {

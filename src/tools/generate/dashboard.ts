@@ -157,7 +157,7 @@ export const dashboard: Dashboard = new DashboardBuilder('MySQL clusters')
       'Pods of the operator',
       THIRD,
       query(
-        'sum(kube_deployment_status_replicas{namespace="mysql-operator", deployment=~"mysql-operator-[0-9]+-deployment"})',
+        'sum(kube_deployment_status_replicas{namespace="mysql-operator", deployment=~"mysql-operator(-[0-9]+-deployment)?"})',
         'pods',
       ),
     ),

@@ -58,6 +58,7 @@ export async function release(options: ReleaseOptions): Promise<Released> {
   const { root, programs, version, output } = options;
   const rendered = (folder: string) => kustomize(join(root, folder));
   const operator = rendered('knative');
+  const deployments = rendered('knative/base-without-knative');
   const crd = rendered('crds');
   const monitoring = rendered('knative/monitoring');
   const policy = rendered('knative/policy');
@@ -67,6 +68,7 @@ export async function release(options: ReleaseOptions): Promise<Released> {
   // The tag is only for readability, because the image is pulled by its digest.
   const image = `${tag}@${archive.digest}`;
   const released = operator.replaceAll(UNRELEASED, image);
+  const withoutKnative = deployments.replaceAll(UNRELEASED, image);
   const plugin = await pluginPackage(root, version);
   const inputs = [...bundles, plugin].flatMap((part) => part.inputs);
   const sample = readFileSync(join(root, 'crds/samples/mysql-sample.yaml'), 'utf8');
@@ -74,11 +76,12 @@ export async function release(options: ReleaseOptions): Promise<Released> {
   const files: Readonly<Record<string, string | Buffer>> = {
     'mysql-operator-crd.yaml': `# Whoever deletes this deletes every Mysql and MysqlDatabase.\n${crd}`,
     'mysql-operator.yaml': `# mysql-operator ${version}. mysql-operator-crd.yaml comes first.\n${released}`,
+    'mysql-operator-without-knative.yaml': `# mysql-operator ${version}, in place of mysql-operator.yaml. mysql-operator-crd.yaml comes first.\n${withoutKnative}`,
     'mysql-operator-policy.yaml': policy,
     'mysql-operator-monitoring.yaml': monitoring,
     'mysql-operator-image.tar': archive.bytes,
     [`mysql-operator-${version}.tgz`]: await packed('mysql-operator', {
-      ...chart({ version, image, operator: released, crd, policy, monitoring, sample }),
+      ...chart({ version, image, operator: released, withoutKnative, crd, policy, monitoring, sample }),
       LICENSE: license,
     }),
     [PROGRAM]: plugin.program,

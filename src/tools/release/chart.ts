@@ -10,6 +10,8 @@ export interface ChartSource {
   readonly image: string;
   /** The operator's manifests as kustomize renders them, already referring to `image`. */
   readonly operator: string;
+  /** The same for a cluster without Knative. */
+  readonly withoutKnative: string;
   readonly crd: string;
   readonly policy: string;
   readonly monitoring: string;
@@ -84,8 +86,15 @@ const ENDPOINTS = {
  */
 export const VALUES = {
   image: {
-    about: 'The reconciler, archiver, resync, member agents, doorbells, poolers and Jobs run this image',
+    about:
+      'The reconciler, archiver, watcher, resync, member agents, doorbells, poolers and Jobs run this image',
     schema: { type: 'string', pattern: '^\\S+$' },
+  },
+  knative: {
+    about:
+      'Knative runs the operator, which scales to zero. With false, three Deployments run it, and Knative is not needed. To change this later, see "Switch modes" in the install guide',
+    default: true,
+    schema: { type: 'boolean' },
   },
   imagePullSecrets: {
     about: 'Secrets of this namespace that let the nodes pull the image, for example [{ name: registry }]',
@@ -119,7 +128,7 @@ export const VALUES = {
   },
   leaveLostNodes: {
     about:
-      "The reconciler and the archiver leave a lost node after 10 s instead of 300 s. Needs Knative's feature kubernetes.podspec-tolerations",
+      "The reconciler and the archiver leave a lost node after 10 s instead of 300 s. Needs Knative's feature kubernetes.podspec-tolerations. Without Knative, they always leave at once",
     default: false,
     schema: { type: 'boolean' },
   },
@@ -208,7 +217,7 @@ const SCHEMA = {
 
 const README = `# mysql-operator
 
-${DESCRIPTION}. Needs Knative Serving and Eventing.
+${DESCRIPTION}. It needs Knative Serving and Eventing, unless you add \`--set knative=false\`.
 
 \`\`\`console
 $ helm install mysql-operator PATH-OR-ADDRESS-OF-THIS-CHART --namespace mysql-operator --create-namespace
@@ -271,7 +280,21 @@ function withProxy(env: string, prefix: string): readonly [string, string] {
   return [env, `${env}\n{{- range $name, $value := .Values.proxy }}${variable}\n{{- end }}`];
 }
 
-const operatorTemplate = ({ operator, image }: ChartSource): string => {
+/** A template condition that is also true for the values of an earlier release, which lack `knative`. */
+const HAS_KNATIVE = 'ne (toString .Values.knative) "false"';
+
+function operatorTemplate({ operator, withoutKnative, image }: ChartSource): string {
+  const onKnative = replaceRequired(withValues(operator, image), [
+    [
+      '\n      containerConcurrency:',
+      `\n{{- if .Values.leaveLostNodes }}\n      tolerations: ${JSON.stringify(LOST_NODE)}\n{{- end }}\n      containerConcurrency:`,
+    ],
+  ]);
+  return `${GUARD}{{- if ${HAS_KNATIVE} }}\n${onKnative}{{- else }}\n${withValues(withoutKnative, image)}{{- end }}\n`;
+}
+
+/** Turns the operator's manifests into a template for the values that apply with and without Knative. */
+const withValues = (operator: string, image: string): string => {
   const documents = verbatim(operator)
     .split('\n---\n')
     // Leave out the Namespace. Helm creates it before it applies the templates, and would refuse to create it
@@ -282,15 +305,11 @@ const operatorTemplate = ({ operator, image }: ChartSource): string => {
         ? `${document}\n{{- with .Values.imagePullSecrets }}\nimagePullSecrets: {{ toJson . }}\n{{- end }}`
         : document,
     );
-  return replaceRequired(GUARD + documents.join('\n---\n'), [
+  return replaceRequired(documents.join('\n---\n'), [
     [`image: ${image}`, 'image: {{ .Values.image }}'],
     [
       'name: MEMBER_ROUTING\n          value: "true"',
       'name: MEMBER_ROUTING\n          value: {{ ne (toString .Values.memberRouting) "false" | quote }}',
-    ],
-    [
-      '\n      containerConcurrency:',
-      `\n{{- if .Values.leaveLostNodes }}\n      tolerations: ${JSON.stringify(LOST_NODE)}\n{{- end }}\n      containerConcurrency:`,
     ],
     [ARCHIVER_ENV, ARCHIVER_ENV + STORE_POLICY.join('')],
     [RECONCILER_ENV, RECONCILER_ENV + RECONCILER_SETTINGS.join('')],
@@ -323,7 +342,7 @@ const monitoringTemplate = (monitoring: string): string => {
  */
 const notes = (
   sample: string,
-): string => `The operator is installed, and asleep until there is something to do. Make your first cluster:
+): string => `The operator is installed{{ if ${HAS_KNATIVE} }}, and asleep until there is something to do{{ end }}. Make your first cluster:
 
 kubectl apply -f - <<END
 ${sample.trimEnd()}

@@ -18,9 +18,9 @@ const EVERYWHERE = ['mysql-operator', 'mysql-operator-archive', 'mysql-operator-
 function overlayFor(namespace: string): string {
   const folder = join(suite().overlay, '../chosen');
   mkdirSync(folder, { recursive: true });
-  const { images } = parse(readFileSync(join(suite().overlay, 'kustomization.yaml'), 'utf8'));
+  const { images, resources } = parse(readFileSync(join(suite().overlay, 'kustomization.yaml'), 'utf8'));
   const own = { ...parse(readFileSync(`${OVERLAY}/kustomization.yaml`, 'utf8')), images };
-  own.resources = ['../../../knative/base', 'bindings.yaml'];
+  own.resources = [resources[0], 'bindings.yaml'];
   writeFileSync(join(folder, 'kustomization.yaml'), JSON.stringify(own));
   const bindings = readFileSync(`${OVERLAY}/bindings.yaml`, 'utf8');
   writeFileSync(

@@ -8,7 +8,7 @@ import { scaled } from '../../support/eventually.ts';
 import { type ReconcileLine, reconcilesIn } from './function-log.ts';
 import { kubectl, kubectlWith, pollCluster } from './kubectl.ts';
 import { ADAPTER, FUNCTION_PODS, NAMESPACE, suite, TEST_LABEL } from './names.ts';
-import { adapterPodNames } from './operator.ts';
+import { adapterPodNames, runsWithoutKnative } from './operator.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: objects of any kind, looked into by assertions only
 type Anything = any;
@@ -68,6 +68,7 @@ export async function freshNamespace(): Promise<E2eTest> {
 
 /** Measured: every namespace that comes or goes rolls the adapter, even one that watches all of them. Events of that second are lost. */
 export async function sourceKnows(namespace: string): Promise<void> {
+  if (await runsWithoutKnative()) return;
   await pollCluster('the source has seen the namespace', 60, async () => {
     const path = '{.status.namespaces}';
     const known = await kubectl(

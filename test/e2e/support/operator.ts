@@ -1,6 +1,6 @@
 /** The installed operator as the tests find and disturb it. */
 import { execFileSync, type StdioOptions } from 'node:child_process';
-import { existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
@@ -58,15 +58,18 @@ export function releasedImage(work: string, release: string): string {
   return image;
 }
 
-/** Writes an overlay of knative/base with this image; returns its folder. `folder` must lie three levels below the project's root. */
-export function writeOverlay(folder: string, image: string): string {
+/** The folders in knative/ that install the operator with and without Knative. */
+export type Base = 'base' | 'base-without-knative';
+
+/** Writes an overlay with this image, and returns `folder`, which must lie three levels below the project's root. */
+export function writeOverlay(folder: string, image: string, base: Base = 'base'): string {
   const at = image.lastIndexOf(':');
   mkdirSync(folder, { recursive: true });
   const kustomization = {
     apiVersion: 'kustomize.config.k8s.io/v1beta1',
     kind: 'Kustomization',
     // earlier releases have no policy
-    resources: ['../../../knative/base', '../../../knative/policy'].filter((path) =>
+    resources: [`../../../knative/${base}`, '../../../knative/policy'].filter((path) =>
       existsSync(join(folder, path)),
     ),
     images: [{ name: 'dev.local/mysql-operator', newName: image.slice(0, at), newTag: image.slice(at + 1) }],
@@ -82,10 +85,35 @@ export function writeOverlay(folder: string, image: string): string {
   return folder;
 }
 
-/** Installs as a user does, the CRD first, then waits until Knative says that everything is ready. */
+const SERVICES = ['mysql-operator', 'mysql-operator-archive'];
+const WATCHER = 'mysql-operator-watcher';
+const inOperator = (...args: readonly string[]): Promise<string> => kubectl('-n', NAMESPACE, ...args);
+const exists = async (kind: string, name: string): Promise<boolean> =>
+  (await inOperator('get', kind, name, '--ignore-not-found', '-o', 'name')) !== '';
+
+export const runsWithoutKnative = (): Promise<boolean> => exists('deployment', WATCHER);
+
+/** Removes what an installation in the other mode has left, as in "Switch modes" of docs/user/install.md. */
+async function removeOtherMode(wantsKnative: boolean): Promise<void> {
+  const hasWatcher = await runsWithoutKnative();
+  if (wantsKnative && hasWatcher) {
+    await inOperator('delete', 'deployment,service', ...SERVICES, WATCHER, '--ignore-not-found');
+  } else if (!wantsKnative && !hasWatcher && (await exists('service', 'mysql-operator'))) {
+    await inOperator('delete', 'apiserversource,ksvc', ...SERVICES, '--ignore-not-found');
+    await inOperator('wait', '--for=delete', 'service', ...SERVICES);
+  }
+}
+
+/** Installs as a user does, the CRDs first, and waits until the operator is ready. */
 export async function install(overlay: string): Promise<void> {
+  const wantsKnative = !readFileSync(join(overlay, 'kustomization.yaml'), 'utf8').includes(
+    'base-without-knative',
+  );
   await kubectl('apply', '-k', join(overlay, '../../../crds'));
+  await removeOtherMode(wantsKnative);
   await kubectl('apply', '-k', overlay);
+  if (!wantsKnative)
+    return void (await inOperator('rollout', 'status', '--timeout=120s', 'deployment', ...SERVICES, WATCHER));
   await kubectl('wait', '-n', NAMESPACE, '--for=condition=Ready', '--timeout=120s', 'ksvc', '--all');
   await ready('apiserversource', 120);
   await adapterPods(1);
