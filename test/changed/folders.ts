@@ -36,6 +36,7 @@ export const TESTS_BY_PATH: Readonly<Record<string, readonly string[]>> = {
     'test/integration/release.test.ts',
     'test/gitops',
     'test/e2e/operator',
+    'test/e2e/faults/without-knative.test.ts',
   ],
   src: [...SIMULATION, 'test/integration'],
   'src/agent': [...SIMULATION, ...MEMBER, 'test/mysqld/agent', 'test/integration/agent-memory.test.ts'],
