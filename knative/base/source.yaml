@@ -12,12 +12,10 @@ spec:
   # an empty selector means all namespaces. Knative still writes their list into the adapter's Deployment: when a namespace comes or goes,
   # the adapter's pod is replaced
   namespaceSelector: {}
-  # each entry costs Knative three access reviews for each namespace, so the less urgent kinds are left to the resync. So are CronJobs,
-  # which the archiver keeps annotating, and ConfigMaps, whose scripts the adapter would list at each start
   resources:
+    # Generated from src/runtime/event/watched-resources.ts by `npm run generate`: do not edit.
     - apiVersion: example.com/v1alpha1
       kind: Mysql
-    # the adapter exits on an unknown API version, but skips an unknown kind of a known one until its next start
     - apiVersion: example.com/v1alpha1
       kind: MysqlDatabase
     - apiVersion: v1
@@ -25,7 +23,6 @@ spec:
       selector:
         matchLabels:
           app: mysql
-    # a Job whose pod is refused causes no other event
     - apiVersion: batch/v1
       kind: Job
       selector:
@@ -51,6 +48,7 @@ spec:
       selector:
         matchLabels:
           app.kubernetes.io/managed-by: mysql-operator
+    # The generated entries end here.
     # the adapter's own pods: when one is replaced, the reconciler looks for the changes that neither of the two has reported
     - apiVersion: v1
       kind: Pod

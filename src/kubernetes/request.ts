@@ -94,15 +94,55 @@ async function exchange(
 class StaleConnection extends Error {}
 
 async function sendOnce(
-  { method, path, query, body, contentType = 'application/json', accept = 'application/json' }: Request,
-  { server, options }: Credentials,
+  request: Request,
+  credentials: Credentials,
   agent: http.Agent,
   signal: AbortSignal,
 ): Promise<ApiResponse> {
+  return readResponse(await open(request, credentials, agent, signal));
+}
+
+/**
+ * Sends a request on a connection of its own, and returns the unread response, as a watch needs it. Throws
+ * Retryable or Permanent for a status other than 200, and the network's error if there is no response.
+ */
+export async function openStream(
+  request: Request,
+  credentials: Credentials,
+  signal: AbortSignal,
+): Promise<http.IncomingMessage> {
+  const response = await open(request, credentials, false, signal);
+  if (response.statusCode === 200) return response;
+  const { status, text } = await readResponse(response);
+  throw toFailure(`${request.method} ${request.path}`, status, text);
+}
+
+function readResponse(response: http.IncomingMessage): Promise<ApiResponse> {
+  return new Promise((resolve, reject) => {
+    const chunks: Buffer[] = [];
+    response.on('data', (chunk: Buffer) => chunks.push(chunk));
+    response.on('end', () =>
+      resolve({
+        status: response.statusCode ?? 0,
+        retryAfter: Number(response.headers['retry-after'] ?? Number.NaN),
+        text: Buffer.concat(chunks).toString(),
+      }),
+    );
+    response.on('error', reject);
+  });
+}
+
+/** Sends a request, and resolves as soon as the headers of the response have arrived. */
+async function open(
+  { method, path, query, body, contentType = 'application/json', accept = 'application/json' }: Request,
+  { server, options }: Credentials,
+  agent: http.Agent | false,
+  signal: AbortSignal,
+): Promise<http.IncomingMessage> {
   const tls = server.protocol === 'https:';
   const { headers, ...rest } = await options();
   const payload = body === undefined ? undefined : Buffer.from(JSON.stringify(body));
-  return new Promise<ApiResponse>((resolve, reject) => {
+  return new Promise((resolve, reject) => {
     const request = (tls ? https : http).request(
       {
         agent,
@@ -119,18 +159,7 @@ async function sendOnce(
           ...(payload ? { 'content-type': contentType, 'content-length': payload.length } : {}),
         },
       },
-      (response) => {
-        const chunks: Buffer[] = [];
-        response.on('data', (chunk: Buffer) => chunks.push(chunk));
-        response.on('end', () =>
-          resolve({
-            status: response.statusCode ?? 0,
-            retryAfter: Number(response.headers['retry-after'] ?? Number.NaN),
-            text: Buffer.concat(chunks).toString(),
-          }),
-        );
-        response.on('error', reject);
-      },
+      resolve,
     );
     request.on('error', (error: NodeJS.ErrnoException) => {
       const stale = request.reusedSocket && (error.code === 'ECONNRESET' || error.code === 'EPIPE');

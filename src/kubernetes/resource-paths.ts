@@ -28,6 +28,7 @@ const RESOURCES: Readonly<Record<Kind, Resource>> = {
 };
 
 export const apiVersionOf = (kind: Kind): string => RESOURCES[kind].apiVersion;
+export const pluralOf = (kind: Kind): string => RESOURCES[kind].plural;
 
 const root = (apiVersion: string): string => (apiVersion === 'v1' ? '/api/v1' : `/apis/${apiVersion}`);
 

@@ -1,5 +1,6 @@
 /**
- * Reads and validates the environment variables of the reconciler, the archiver and the resync at startup.
+ * Reads and validates the environment variables of the reconciler, the archiver, the resync and the watcher
+ * at startup.
  */
 import { parseArgs } from 'node:util';
 import type { ApiAccess } from '../kubernetes/credentials.ts';
@@ -94,6 +95,13 @@ export interface ResyncConfig extends ApiAccess {
   readonly deadline: number;
 }
 
+export interface WatcherConfig extends ApiAccess {
+  readonly port: number;
+  readonly logLevel: string;
+  /** The URL of the reconciler, to which the watcher posts its events. */
+  readonly sink: URL;
+}
+
 /**
  * Thrown for an invalid environment variable or argument. The message names it and describes the valid
  * values.
@@ -184,6 +192,8 @@ const RESYNC_NUMBERS = {
     meaning: 'timeout of one resync run',
   },
 } as const satisfies Record<string, NumberVariable>;
+
+const WATCHER_NUMBERS = { PORT: RECONCILER_NUMBERS.PORT } as const;
 
 const LEVELS = ['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'silent'];
 
@@ -334,6 +344,14 @@ export function readResyncConfig(env: Environment): ResyncConfig {
   };
 }
 
+/** Reads the watcher's configuration, or throws InvalidConfig. */
+export const readWatcherConfig = (env: Environment): WatcherConfig => ({
+  ...apiAccess(env),
+  port: numbersFrom(env, WATCHER_NUMBERS)('PORT'),
+  logLevel: logLevel(env),
+  sink: httpUrl('K_SINK', env.K_SINK ?? '', ['http:', 'https:'], "the reconciler's URL"),
+});
+
 const apiAccess = (env: Environment): ApiAccess => ({
   kubeconfig: env.KUBECONFIG || undefined,
   apiHost: env.KUBERNETES_SERVICE_HOST || undefined,
@@ -458,8 +476,12 @@ export const archiveVariables = (): readonly Variable[] => [
   ...COMMON,
 ];
 
+const SINK: Variable = ['K_SINK', 'the URL of the reconciler, which receives the events (required)'];
+
+export const watcherVariables = (): readonly Variable[] => [SINK, ...numberLines(WATCHER_NUMBERS), ...COMMON];
+
 export const resyncVariables = (): readonly Variable[] => [
-  ['K_SINK', 'the URL of the reconciler, which receives the events (required)'],
+  SINK,
   ['ARCHIVE_SINK', 'the URL of the archiver (none)'],
   ['K_CE_OVERRIDES', 'additional CloudEvents extensions, as the JSON that a Knative SinkBinding sets ({})'],
   ...numberLines(RESYNC_NUMBERS),

@@ -11,6 +11,7 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
   mysql: 'api',
   runtime: 'api kubernetes',
   doorbell: 'api runtime',
+  watcher: 'api kubernetes runtime',
   'private-server': 'mysql',
 
   'pooler/protocol': '',
@@ -49,7 +50,7 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
 
   plugin: 'api mysql backup/status',
   '../functions':
-    'api kubernetes mysql runtime doorbell pooler/* private-server seed/* agent/* backup/* controller/*',
+    'api kubernetes mysql runtime doorbell watcher pooler/* private-server seed/* agent/* backup/* controller/*',
 
   // never in the image
   'dev/paths.ts': '',
@@ -57,7 +58,7 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
   'dev/fakes/store': '',
   'dev/fakes': 'api kubernetes mysql runtime agent/tasks backup/* dev/paths.ts dev/fakes/*',
   'dev/local': 'api kubernetes mysql runtime backup/* controller/* dev/paths.ts dev/fakes/*',
-  tools: 'api mysql runtime dev/fakes/*',
+  tools: 'api kubernetes mysql runtime dev/fakes/*',
 };
 
 /** These use no files, network or processes. */

@@ -4,10 +4,11 @@
  * resync runs as a separate process (resync-job.ts).
  */
 import { randomUUID } from 'node:crypto';
-import { API_VERSION, DATABASE_KIND, KIND, type MysqlRef } from '../../api/object-names-labels-and-ports.ts';
+import type { MysqlRef } from '../../api/object-names-labels-and-ports.ts';
+import { apiVersionOf } from '../../kubernetes/resource-paths.ts';
 import { eventHeaders } from '../../runtime/event/headers.ts';
 import { NOTIFICATION } from '../../runtime/event/route-to-mysql.ts';
-import { WATCHED } from '../../runtime/event/watched-kinds.ts';
+import { labelSelectorOf, WATCHED_RESOURCES } from '../../runtime/event/watched-resources.ts';
 import type { SimulatedAgentManager } from './agent/index.ts';
 import type { EmbeddedCluster } from './embedded-cluster.ts';
 import { Forwarder, type ForwarderOptions } from './knative/index.ts';
@@ -34,13 +35,11 @@ export class EventSources {
     { api, clients, agents }: EmbeddedCluster,
     { onNotified, archive = async () => false, ...options }: EventSourcesOptions,
   ) {
-    const mysqls = [KIND, DATABASE_KIND].map((kind) => ({ kind: api.kindOf(API_VERSION, kind) }));
-    const pods = { kind: api.kindOf('v1', 'Pod'), labelSelector: 'app=mysql' };
-    const ours = [{ apiVersion: 'batch/v1', kind: 'Job' }, ...WATCHED].map(({ apiVersion, kind }) => ({
-      kind: api.kindOf(apiVersion, kind),
-      labelSelector: 'app.kubernetes.io/managed-by=mysql-operator',
+    const resources = WATCHED_RESOURCES.map((resource) => ({
+      kind: api.kindOf(apiVersionOf(resource.kind), resource.kind),
+      labelSelector: labelSelectorOf(resource),
     }));
-    this.#forwarder = new Forwarder({ ...options, api, resources: [...mysqls, pods, ...ours] });
+    this.#forwarder = new Forwarder({ ...options, api, resources });
     const operator = async ({ namespace, name }: MysqlRef) => {
       const headers = notificationHeaders(namespace, name, randomUUID());
       const status = await this.#forwarder.post({ headers, body: '' });

@@ -1,7 +1,7 @@
 /** Lists the watched kinds of owned objects whose Mysql can be derived from the object's name. */
 
 /**
- * A kind that knative/base/source.yaml watches, and whose objects are named after their Mysql. Pods and Jobs
+ * A kind from the table in watched-resources.ts whose objects are named after their Mysql. Pods and Jobs
  * have more complex names, and are handled separately.
  */
 interface Watched {

@@ -1,6 +1,5 @@
 /**
- * Sends HTTP requests without a body between the operator's programs. It avoids `fetch`, which would slow a
- * cold start.
+ * Sends HTTP requests between the operator's programs. It avoids `fetch`, which would slow a cold start.
  */
 import * as http from 'node:http';
 import { urlToHttpOptions } from 'node:url';
@@ -15,6 +14,7 @@ type Target = URL | { readonly host: string; readonly port: number; readonly pat
 export interface HttpRequest {
   readonly method?: 'GET' | 'POST';
   readonly headers?: http.OutgoingHttpHeaders;
+  readonly body?: string;
   /** The timeout for the whole request, from connecting to reading the response. */
   readonly timeoutMs: number;
   readonly signal?: AbortSignal;
@@ -48,7 +48,7 @@ export const connectionPool = (url: URL): http.Agent => new (transportOf(url).Ag
  * timeout.
  */
 export function send(target: Target, request: HttpRequest): Promise<HttpResponse> {
-  const { method, headers, timeoutMs, signal, pool } = request;
+  const { method, headers, body, timeoutMs, signal, pool } = request;
   let timer: NodeJS.Timeout | undefined;
   return new Promise<HttpResponse>((resolve, reject) => {
     const address = target instanceof URL ? urlToHttpOptions(target) : target;
@@ -63,7 +63,7 @@ export function send(target: Target, request: HttpRequest): Promise<HttpResponse
       });
     });
     sent.on('error', (cause) => reject(isConnected ? cause : new NotConnected(cause.message, { cause })));
-    sent.once('response', (response) => read(response, request).then(resolve, reject)).end();
+    sent.once('response', (response) => read(response, request).then(resolve, reject)).end(body);
   }).finally(() => clearTimeout(timer));
 }
 

@@ -1,11 +1,13 @@
 /**
- * Generates the reference page on the environment variables of the reconciler, the archiver and the resync.
+ * Generates the reference page on the environment variables of the reconciler, the archiver, the resync and
+ * the watcher.
  */
 import {
   archiveVariables,
   reconcilerVariables,
   resyncVariables,
   type Variable,
+  watcherVariables,
 } from '../../runtime/config.ts';
 import { capital, table } from './markdown-table.ts';
 
@@ -29,4 +31,5 @@ export const environmentVariablesPage = (): string =>
     ...section('Knative Service mysql-operator', reconcilerVariables()),
     ...section('Knative Service mysql-operator-archive', archiveVariables()),
     ...section('CronJob mysql-operator-resync', resyncVariables()),
+    ...section('Deployment mysql-operator-watcher', watcherVariables()),
   ].join('\n');

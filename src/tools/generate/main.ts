@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { compile, type JSONSchema } from 'json-schema-to-typescript';
 import { parse } from 'yaml';
 import { runScriptCli } from '../script-cli-runner.ts';
+import { withWatchedResources } from './api-server-source.ts';
 import { crdReferencePage, type SchemaNode } from './crd-reference-page.ts';
 import { dashboard } from './dashboard.ts';
 import { environmentVariablesPage } from './environment-variables-page.ts';
@@ -16,8 +17,8 @@ import { statesAndConditionsPage } from './states-and-conditions-page.ts';
 
 const HELP = `npm run generate -- [options]
 
-Generates the types in src/api and the field references from the CRDs. Also generates the dashboard, and the
-pages on states, environment variables, metrics and code for earlier releases.
+Generates the types in src/api and the field references from the CRDs. Also generates the dashboard, the
+ApiServerSource's resources, and the pages on states, environment variables, metrics and code for earlier releases.
 
   --check   write nothing, and exit with 1 if a generated file is out of date
   --help    this text`;
@@ -73,6 +74,7 @@ async function main({ check = false }): Promise<number> {
       read('knative/monitoring/state-metrics.yaml'),
       read('knative/monitoring/alerts.yaml'),
     ),
+    'knative/base/source.yaml': withWatchedResources(readFileSync(at('knative/base/source.yaml'), 'utf8')),
     'knative/monitoring/dashboard.json': `${JSON.stringify(dashboard, undefined, 2)}\n`,
   };
   if (!check) {

@@ -6,8 +6,9 @@
 import { randomUUID } from 'node:crypto';
 import { Agent, request } from 'node:http';
 import { setTimeout as wait } from 'node:timers/promises';
+import { VERBS, type Verb } from '../../../runtime/event/reference-event.ts';
 import { type Api, follow, type Kind, textAt } from '../kubernetes/index.ts';
-import { type AdapterEvent, type AdapterRequest, requestFor, type Verb } from './build-cloudevent-request.ts';
+import { type AdapterEvent, type AdapterRequest, requestFor } from './build-cloudevent-request.ts';
 
 export interface ForwardedEvent {
   readonly kind: string;
@@ -46,8 +47,6 @@ export const ATTEMPT_DELAYS_MS: readonly number[] = [0, 100, 200, 400, 800, 1_60
  * 0 means that the connection was refused, or reset before the response.
  */
 const RETRIED_STATUSES: ReadonlySet<number> = new Set([0, 404, 413, 425, 429, 502, 503, 504]);
-
-const VERBS = { ADDED: 'add', MODIFIED: 'update', DELETED: 'delete' } as const;
 
 export class Forwarder {
   readonly #options: ForwarderOptions;
