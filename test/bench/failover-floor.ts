@@ -53,7 +53,7 @@ export async function* failoversOfPlainServers(options: FloorOptions): AsyncGene
   await using machine = await Machine.create();
   await using cleanup = new AsyncDisposableStack();
   const empty = await machine.emptyData();
-  await rm(join(empty, 'auto.cnf'));
+  await rm(join(empty, 'auto.cnf'), { force: true });
   const ports = await freePorts(3);
   const members = await Promise.all(
     ports.map(async (port) => {
