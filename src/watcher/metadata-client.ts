@@ -79,7 +79,8 @@ export class MetadataClient {
       timeoutSeconds: `${watchSeconds}`,
     };
     const request = { method: 'GET', path, query, accept: acceptOnly('PartialObjectMetadata') } as const;
-    return eventsOf(await openStream(request, this.#credentials, this.#deadline(watchDeadlineMs)), path);
+    const deadline = this.#deadline(watchDeadlineMs);
+    return eventsOf(linesOf(await openStream(request, this.#credentials, deadline), deadline), path);
   }
 
   async #page({ kind }: WatchedResource, query: Readonly<Record<string, string>>): Promise<Page> {
@@ -93,17 +94,27 @@ export class MetadataClient {
   }
 }
 
-async function* eventsOf(response: IncomingMessage, path: string): AsyncIterable<WatchEvent> {
+async function* linesOf(response: IncomingMessage, deadline: AbortSignal): AsyncIterable<string> {
   let partialLine = '';
-  for await (const chunk of response.setEncoding('utf8')) {
-    const lines = (partialLine + chunk).split('\n');
-    partialLine = lines.pop() ?? '';
-    for (const line of lines) {
-      const event: WatchEvent | WatchError = JSON.parse(line);
-      if (event.type === 'ERROR')
-        throw toFailure(`watch ${path}`, event.object.code, JSON.stringify(event.object));
-      yield event;
+  try {
+    for await (const chunk of response.setEncoding('utf8')) {
+      const lines = (partialLine + chunk).split('\n');
+      partialLine = lines.pop() ?? '';
+      yield* lines;
     }
+  } catch (cause) {
+    throw new Retryable(`the connection to the API server ${deadline.aborted ? 'went silent' : 'broke'}`, {
+      cause,
+    });
+  }
+}
+
+async function* eventsOf(lines: AsyncIterable<string>, path: string): AsyncIterable<WatchEvent> {
+  for await (const line of lines) {
+    const event: WatchEvent | WatchError = JSON.parse(line);
+    if (event.type === 'ERROR')
+      throw toFailure(`watch ${path}`, event.object.code, JSON.stringify(event.object));
+    yield event;
   }
 }
 

@@ -6,6 +6,7 @@ import { noFollower } from '../mysqld/support/follower.ts';
 import { noMysqld } from '../mysqld/support/installation.ts';
 import { noSite } from '../mysqld/support/site.ts';
 import { noTmpfs } from '../mysqld/support/small-volume.ts';
+import { requiresControlPlane } from '../support/control-plane.ts';
 import { lastLineOf } from '../support/npm.ts';
 import { noSysbench } from '../support/sysbench.ts';
 import { noReplay } from './recovery-by-hand.ts';
@@ -71,6 +72,12 @@ test('npm run bench:crowded compares an empty server with a crowded one', { skip
 test('npm run bench:fleet counts the requests of its failovers', async () => {
   const { mysqls, requests, peakMiB } = JSON.parse(await lastLineOf('bench:fleet', '--mysqls 2 --speed 20'));
   assert.ok(mysqls === 2 && requests > 0 && peakMiB > 0);
+});
+
+test('npm run bench:watcher has the memory of each process', { skip: requiresControlPlane() }, async () => {
+  const figures = JSON.parse(await lastLineOf('bench:watcher', '--objects 10'));
+  for (const name of ['runningMiB', 'failingSinkMiB', 'startedMiB', 'officialMiB'])
+    assert.ok(figures[name] > 0, name);
 });
 
 test('npm run bench:sql has a ratio', { skip: noMysqld || noCgroup || noSysbench }, async () => {

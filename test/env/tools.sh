@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Fetches the programs that the integration tests run into FOLDER/tools/bin. Needs Go for two of them. Chromium, promtool and sysbench come from system.sh.
+# Fetches the programs that the integration tests run into FOLDER/tools/bin. Needs Go for three of them. Chromium, promtool and sysbench come from system.sh.
 # Usage: test/env/tools.sh      FOLDER is $TEST_TOOLS, or .cache/env
 set -euo pipefail
 # shellcheck source=test/env/conda.sh
@@ -13,4 +13,13 @@ for package in github.com/versity/versitygw/cmd/versitygw@v1.8.0 github.com/prom
   program=$(basename "${package%@*}")
   PATH=$PATH:$GOBIN command -v "$program" >/dev/null || go install "$package"
 done
+# The watcher is compared with Knative's adapter on a real API server.
+if ! PATH=$PATH:$GOBIN command -v etcd >/dev/null || ! PATH=$PATH:$GOBIN command -v kube-apiserver >/dev/null; then
+  fetch control-plane etcd=3.4.16 kubernetes-server=1.34.3
+  ln -sf ../../control-plane/bin/{etcd,kube-apiserver} "$GOBIN"
+fi
+if ! PATH=$PATH:$GOBIN command -v eventing-apiserversource >/dev/null; then
+  go install knative.dev/eventing/cmd/apiserver_receive_adapter@v0.47.0
+  mv "$GOBIN/apiserver_receive_adapter" "$GOBIN/eventing-apiserversource"
+fi
 echo "PATH=\$PATH:$GOBIN"

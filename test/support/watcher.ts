@@ -1,0 +1,102 @@
+/** A sink, the watcher as a process, and objects of each watched kind, for its tests and its benchmark. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import type { IncomingHttpHeaders } from 'node:http';
+import { join } from 'node:path';
+import type { JsonObject } from '../../src/dev/fakes/kubernetes/index.ts';
+import type { Kind } from '../../src/kubernetes/client-interface.ts';
+import { apiVersionOf } from '../../src/kubernetes/resource-paths.ts';
+import { WATCHED_RESOURCES } from '../../src/runtime/event/watched-resources.ts';
+import { ended, freePort } from '../bench/processes.ts';
+import { eventually } from './eventually.ts';
+import { type Served, serve } from './http.ts';
+
+export interface ReceivedEvent {
+  /** The verb, the kind and the name, as in `add Pod db-0`. */
+  readonly summary: string;
+  readonly headers: IncomingHttpHeaders;
+  readonly body: string;
+}
+
+export interface Sink extends Served {
+  readonly events: ReceivedEvent[];
+  /** Returns the status of the response to an event. Tests replace it. */
+  respond: (summary: string) => number | Promise<number>;
+  /** Counts the events whose summary has this ending. */
+  count(ending: string): number;
+  /** Waits until `count` has reached `times`. */
+  receives(ending: string, times?: number): Promise<unknown>;
+}
+
+export const until = (what: string, holds: () => boolean): Promise<unknown> =>
+  eventually(what, 30, async () => holds(), { pauseMs: () => 5 });
+
+export async function aSink(): Promise<Sink> {
+  const served = await serve(async (request, response) => {
+    const { headers } = request;
+    const body = (await request.toArray().catch(() => [])).join('');
+    const summary = `${String(headers['ce-type']).split('.').at(-1)} ${headers['ce-kind']} ${headers['ce-name']}`;
+    sink.events.push({ summary, headers, body });
+    response.writeHead(await sink.respond(summary)).end();
+  });
+  const sink: Sink = {
+    ...served,
+    events: [],
+    respond: () => 204,
+    count: (ending) => sink.events.filter(({ summary }) => summary.endsWith(ending)).length,
+    receives: (ending, times = 1) => until(`${times} of "${ending}"`, () => sink.count(ending) >= times),
+  };
+  return sink;
+}
+
+export interface WatcherProcess extends AsyncDisposable {
+  readonly child: ChildProcess;
+  /** Waits until /healthz responds with this status. */
+  hasHealth(status: number): Promise<unknown>;
+}
+
+/** The options of the watcher's Deployment. */
+const NODE_OPTIONS = '--max-old-space-size=64 --max-semi-space-size=1';
+const SOURCE = join(import.meta.dirname, '../../functions/watch/main.ts');
+
+export async function aWatcherProcess(
+  kubeconfig: string,
+  sink: string,
+  program = SOURCE,
+): Promise<WatcherProcess> {
+  const PORT = `${await freePort()}`;
+  const child = spawn(process.execPath, [program], {
+    stdio: ['ignore', 'ignore', 'inherit'],
+    env: { KUBECONFIG: kubeconfig, K_SINK: sink, PORT, NODE_OPTIONS },
+  });
+  const health = () => fetch(`http://127.0.0.1:${PORT}/healthz`).catch(() => undefined);
+  return {
+    child,
+    hasHealth: (status) =>
+      eventually(`/healthz responds with ${status}`, 60, async () => (await health())?.status === status),
+    [Symbol.asyncDispose]: () => ended(child),
+  };
+}
+
+const containers = [{ name: 'main', image: 'mysql:8.4' }];
+const labels = { app: 'mysql' };
+const SPECS: Partial<Record<Kind, JsonObject>> = {
+  Mysql: { size: 1, image: 'mysql:8.4' },
+  MysqlDatabase: { mysql: { name: 'db' }, users: [{ name: 'app', access: 'owner' }] },
+  Pod: { containers },
+  Job: { template: { spec: { containers, restartPolicy: 'Never' } } },
+  Service: { clusterIP: 'None' },
+  StatefulSet: {
+    selector: { matchLabels: labels },
+    template: { metadata: { labels }, spec: { containers } },
+  },
+  NetworkPolicy: { podSelector: {} },
+  PodDisruptionBudget: { maxUnavailable: 1 },
+};
+
+/** Returns a small valid object with the labels that the watch of its kind selects. */
+export const aWatchedObject = (kind: Kind, name: string): JsonObject => ({
+  apiVersion: apiVersionOf(kind),
+  kind,
+  metadata: { name, labels: { ...WATCHED_RESOURCES.find((one) => one.kind === kind)?.matchLabels } },
+  spec: SPECS[kind] ?? {},
+});
