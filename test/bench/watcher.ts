@@ -23,8 +23,8 @@ import {
 const HELP = `npm run bench:watcher -- [options]
 
 Creates Mysqls and members' pods on its own etcd and kube-apiserver. At each count, it prints the peak resident
-memory of a running watcher, one whose sink fails, one that has just started, and one that uses the official
-client's Watch.
+memory of a running watcher, one whose sink fails, one that has just started, one without --jitless, and one
+that uses the official client's Watch.
 
   --objects N,...   the counts of objects, of which every tenth is a Mysql (500,5000,15000)
   --help            this text`;
@@ -81,23 +81,25 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
     platform: 'node',
   });
   await using cluster = await aControlPlane();
-  const start = (sink: Sink, program = 'watch.cjs') =>
-    aWatcherProcess(cluster.sourceKubeconfig, sink.url, join(folder.path, program));
+  const start = (sink: Sink, flags = ['--jitless'], program = 'watch.cjs') =>
+    aWatcherProcess(cluster.sourceKubeconfig, sink.url, [...flags, join(folder.path, program)]);
   await using sink = await aSink();
   await using failingSink = await aSink();
   failingSink.respond = () => 503;
   await using running = await start(sink);
   await using failing = await start(failingSink);
   await using officialSink = await aSink();
-  await using official = await start(officialSink, 'official.cjs');
-  await Promise.all([running, failing, official].map((one) => one.hasHealth(200)));
+  await using official = await start(officialSink, [], 'official.cjs');
+  await using jitSink = await aSink();
+  await using withJit = await start(jitSink, []);
+  await Promise.all([running, failing, official, withJit].map((one) => one.hasHealth(200)));
 
   let created = 0;
   for (const objects of counts.sort((a, b) => a - b)) {
     const indexes = Array.from({ length: objects - created }, (_, index) => created + index);
     await forEachConcurrently(indexes, async (index) => void (await create(cluster, index)));
     created = objects;
-    for (const one of [sink, officialSink]) await one.receives('', objects);
+    for (const one of [sink, officialSink, jitSink]) await one.receives('', objects);
     await using freshSink = await aSink();
     await using fresh = await start(freshSink);
     await freshSink.receives('', Math.ceil(objects / 10));
@@ -108,6 +110,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
       runningMiB: peakMiB(running),
       failingSinkMiB: peakMiB(failing),
       startedMiB: peakMiB(fresh),
+      withJitMiB: peakMiB(withJit),
       officialMiB: peakMiB(official),
       delayMs: await medianDelayMs(cluster, sink),
     };

@@ -61,10 +61,10 @@ const SOURCE = join(import.meta.dirname, '../../functions/watch/main.ts');
 export async function aWatcherProcess(
   kubeconfig: string,
   sink: string,
-  program = SOURCE,
+  args: readonly string[] = [SOURCE],
 ): Promise<WatcherProcess> {
   const PORT = `${await freePort()}`;
-  const child = spawn(process.execPath, [program], {
+  const child = spawn(process.execPath, args, {
     stdio: ['ignore', 'ignore', 'inherit'],
     env: { KUBECONFIG: kubeconfig, K_SINK: sink, PORT, NODE_OPTIONS },
   });
