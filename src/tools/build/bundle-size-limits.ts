@@ -30,7 +30,7 @@ export const MAX_BUNDLE_BYTES: Readonly<Record<BundleName, number>> = {
   doorbell: bytesWithin(BUNDLE_BUDGET_MS, 0.561),
   agent: bytesWithin(BUNDLE_BUDGET_MS, 0.14),
   pooler: bytesWithin(BUNDLE_BUDGET_MS, 0.466),
-  watch: bytesWithin(BUNDLE_BUDGET_MS, 0.4),
+  watch: bytesWithin(BUNDLE_BUDGET_MS, 0.209),
   mysql2: bytesWithin(BUNDLE_BUDGET_MS, 0.097),
   kubeconfig: bytesWithin(BUNDLE_BUDGET_MS, 0.15),
   reflect: bytesWithin(BUNDLE_BUDGET_MS, 0.234),
