@@ -22,7 +22,7 @@ export const LIMITS = {
 };
 export type Limits = Readonly<typeof LIMITS>;
 
-/** Returns the delay after consecutive failures. It doubles up to `maxMs`, and jitter takes off up to half. */
+/** Returns the delay after consecutive failures. It doubles up to `maxMs`, and jitter may halve it. */
 export const backoffMs = (failures: number, firstMs: number, maxMs: number): number =>
   Math.min(firstMs * 2 ** (failures - 1), maxMs) * (1 - Math.random() / 2);
 

@@ -13,11 +13,12 @@ import { agentBuildDigest } from '../../src/runtime/agent-build-digest.ts';
 import { readConfig } from '../../src/runtime/config.ts';
 import { serveInClusterApi } from '../../src/tools/build/fake-in-cluster-api.ts';
 import { answer, type Call } from '../simulation/soak/members.ts';
+import { ended, freePort } from '../support/child-process.ts';
 import { applyMysql } from '../support/hands.ts';
 import { PAIR, samePair } from '../support/pair.ts';
 import { someSettings } from '../support/settings.ts';
 import type { Groups } from './fleet-members.ts';
-import { ended, freePort, reconcilerEnvironment } from './processes.ts';
+import { reconcilerEnvironment } from './processes.ts';
 
 export interface FleetOptions {
   readonly mysqls: number;

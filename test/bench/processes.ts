@@ -1,14 +1,13 @@
 /** The processes of the benchmark: the stub API server, the function in several forms, and a bare server to compare with. */
-import { type ChildProcess, fork, spawn } from 'node:child_process';
+import { fork, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { Agent, request } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { FunctionName } from '../../src/tools/build/bundle.ts';
 import { PROCESS } from '../../src/tools/build/image-layers.ts';
+import { ended, freePort } from '../support/child-process.ts';
 import { variablesOf } from '../support/node-options.ts';
 import { cpuOf } from './cpu.ts';
 import type { Command, Counts } from './stub.ts';
@@ -160,19 +159,4 @@ function post(port: number, agent: Agent, subject: string): Promise<number> {
       .on('error', reject)
       .end();
   });
-}
-
-export async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  server.close();
-  await once(server, 'close');
-  return port;
-}
-
-export async function ended(child: ChildProcess): Promise<void> {
-  if (child.exitCode !== null || child.signalCode !== null) return;
-  child.kill('SIGKILL');
-  await once(child, 'exit');
 }

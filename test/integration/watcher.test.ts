@@ -10,7 +10,7 @@ import { after, before, describe, test } from 'node:test';
 import type { Kind } from '../../src/kubernetes/client-interface.ts';
 import { collectionPath, objectPath, pluralOf } from '../../src/kubernetes/resource-paths.ts';
 import { labelSelectorOf, WATCHED_RESOURCES } from '../../src/runtime/event/watched-resources.ts';
-import { ended } from '../bench/processes.ts';
+import { ended } from '../support/child-process.ts';
 import {
   aControlPlane,
   type ControlPlane,

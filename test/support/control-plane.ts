@@ -8,7 +8,7 @@ import { kubeconfigCredentials } from '../../src/kubernetes/credentials.ts';
 import { type Request, sender } from '../../src/kubernetes/request.ts';
 import { collectionPath } from '../../src/kubernetes/resource-paths.ts';
 import { selfSigned } from '../../src/tools/build/self-signed-certificate.ts';
-import { ended, freePort } from '../bench/processes.ts';
+import { ended, freePort } from './child-process.ts';
 import { eventually } from './eventually.ts';
 import { temporaryFolder } from './folder.ts';
 import { requires } from './requires.ts';

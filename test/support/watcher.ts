@@ -6,7 +6,7 @@ import type { JsonObject } from '../../src/dev/fakes/kubernetes/index.ts';
 import type { Kind } from '../../src/kubernetes/client-interface.ts';
 import { apiVersionOf } from '../../src/kubernetes/resource-paths.ts';
 import { WATCHED_RESOURCES } from '../../src/runtime/event/watched-resources.ts';
-import { ended, freePort } from '../bench/processes.ts';
+import { ended, freePort } from './child-process.ts';
 import { eventually } from './eventually.ts';
 import { type Served, serve } from './http.ts';
 
