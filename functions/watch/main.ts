@@ -7,11 +7,12 @@ import { credentialsFor } from '../../src/kubernetes/credentials.ts';
 import { help, readFlags, readWatcherConfig, watcherVariables } from '../../src/runtime/config.ts';
 import { createLog } from '../../src/runtime/log.ts';
 import { run } from '../../src/runtime/run-main.ts';
-import { serveReadiness } from '../../src/watcher/readiness-server.ts';
+import { serveReadinessAndMetrics } from '../../src/watcher/readiness-and-metrics-server.ts';
 import { startWatcher } from '../../src/watcher/watcher.ts';
 
 const HELP = `The watcher of mysql-operator: posts an event to the reconciler when a Mysql or one of its objects changes.
-It replaces Knative's ApiServerSource. GET /healthz responds with 200 while all watches are established.
+It replaces Knative's ApiServerSource. GET /healthz responds with 200 while all watches are established,
+and GET /metrics counts the reconciler's responses.
 
 Options:
   --help                 this text
@@ -32,8 +33,8 @@ async function main(): Promise<void> {
       log.info({ signal }, 'ended');
       process.exit(0);
     });
-  const { isReady } = startWatcher({ credentials: await credentialsFor(config), sink: config.sink, log });
-  log.info({ port: await serveReadiness(config.port, isReady) }, 'listening');
+  const watcher = startWatcher({ credentials: await credentialsFor(config), sink: config.sink, log });
+  log.info({ port: await serveReadinessAndMetrics(config.port, watcher, config.sink) }, 'listening');
 }
 
 run(main);

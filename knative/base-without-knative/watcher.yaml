@@ -22,7 +22,8 @@ spec:
         - name: watcher
           image: dev.local/mysql-operator:latest
           imagePullPolicy: IfNotPresent
-          command: [node, /app/watch.cjs]
+          # Without V8's compilers, the watcher needs about 20 MiB less.
+          command: [node, --jitless, /app/watch.cjs]
           ports:
             - name: http
               containerPort: 8080
@@ -34,7 +35,7 @@ spec:
           resources:
             requests:
               cpu: 10m
-              memory: 64Mi
+              memory: 80Mi
             limits:
               memory: 128Mi
           # The pod is ready while its watches run. It has no liveness probe, because a restart cannot bring the API server back.

@@ -4,6 +4,7 @@ kind: Kustomization
 resources:
   - alerts.yaml
   - adapter.yaml
+  - watcher.yaml
   - pooler.yaml
 configMapGenerator:
   - name: mysql-operator-state-metrics

@@ -27,6 +27,8 @@ export interface WatcherOptions {
 export interface Watcher {
   /** Returns true while all watches are established, whether or not the sink responds. */
   readonly isReady: () => boolean;
+  /** The number of deliveries by their HTTP status, where 0 stands for no response. */
+  readonly responses: ReadonlyMap<number, number>;
   /** Stops at once. The next watcher's first sweep makes up for the undelivered events. */
   readonly stop: () => void;
 }
@@ -38,19 +40,25 @@ export function startWatcher({ credentials, sink, log, limits = LIMITS }: Watche
   setMaxListeners(0, signal);
   const context: Context = { limits, log, signal };
 
+  const responses = new Map<number, number>();
   const post = async (change: Change): Promise<number> => {
     const event = referenceEvent(
       { ...change, apiVersion: apiVersionOf(change.kind), plural: pluralOf(change.kind) },
       { source: credentials.server.origin, id: randomUUID(), time: new Date() },
     );
-    // Each event gets a new connection, because one that was kept alive may lead to a pod on a lost node.
-    const response = await send(sink, {
-      ...event,
-      method: 'POST',
-      timeoutMs: limits.deliveryTimeoutMs,
-      signal,
-    });
-    return response.status;
+    let status = 0;
+    try {
+      // Each event gets a new connection, because one that was kept alive may lead to a pod on a lost node.
+      ({ status } = await send(sink, {
+        ...event,
+        method: 'POST',
+        timeoutMs: limits.deliveryTimeoutMs,
+        signal,
+      }));
+      return status;
+    } finally {
+      responses.set(status, (responses.get(status) ?? 0) + 1);
+    }
   };
   const isReady = (): boolean => watches.every((watch) => watch.isReady);
 
@@ -75,5 +83,5 @@ export function startWatcher({ credentials, sink, log, limits = LIMITS }: Watche
       }),
   );
   for (const watch of watches) void watch.run();
-  return { isReady, stop: () => stopping.abort() };
+  return { isReady, responses, stop: () => stopping.abort() };
 }

@@ -155,6 +155,13 @@ describe("the watcher beside Knative's adapter", { skip: requiresControlPlane() 
     assert.deepEqual([ours.count('foreign'), knative.count('foreign')], [0, 0]);
   });
 
+  test('counts the responses in the series that the alert MysqlEventsRefused reads', async () => {
+    assert.match(
+      await watcher.metrics(),
+      /^http_client_request_duration_seconds_count\{server_address="127\.0\.0\.1",http_response_status_code="204"\} [1-9]\d*$/m,
+    );
+  });
+
   test('reports every object that the adapter does, across restarts of the API server', async (context) => {
     for (let round = 0; round < RESTARTS; round += 1) {
       const nextEvent = await aMysqlWithPod(`owner${round}`);

@@ -323,5 +323,5 @@ test('docs/security.md tells every port that a pod listens on, and those of DNS,
     podTemplate(aMysql({ metrics: {} }), 'operator:1').spec?.containers.flatMap(({ ports = [] }) => ports) ??
     [];
   const listening = [...members.map(({ containerPort }) => containerPort), ADMIN_PORT, PROGRESS_PORT];
-  assert.deepEqual(new Set(reported), new Set([...listening, 53, 80, 443, 6443]));
+  assert.deepEqual(new Set(reported), new Set([...listening, 53, 80, 443, 6443, 8080]));
 });

@@ -52,6 +52,7 @@ export interface WatcherProcess extends AsyncDisposable {
   readonly child: ChildProcess;
   /** Waits until /healthz responds with this status. */
   hasHealth(status: number): Promise<unknown>;
+  metrics(): Promise<string>;
 }
 
 /** The options of the watcher's Deployment. */
@@ -71,6 +72,7 @@ export async function aWatcherProcess(
   const health = () => fetch(`http://127.0.0.1:${PORT}/healthz`).catch(() => undefined);
   return {
     child,
+    metrics: async () => (await fetch(`http://127.0.0.1:${PORT}/metrics`)).text(),
     hasHealth: (status) =>
       eventually(`/healthz responds with ${status}`, 60, async () => (await health())?.status === status),
     [Symbol.asyncDispose]: () => ended(child),
