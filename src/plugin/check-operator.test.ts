@@ -40,7 +40,7 @@ type Answers = Readonly<Record<string, object>>;
 
 const knativeReady = { status: { conditions: [{ type: 'Ready', status: 'True' }] } };
 const KNATIVE: Answers = { ksvc: knativeReady, apiserversource: knativeReady };
-const PLAIN: Answers = { deployment: { status: { readyReplicas: 1 } } };
+const PLAIN: Answers = { deployment: { status: { readyReplicas: 1 } }, service: {} };
 const forbidden = new Forbidden('you may not');
 const noKind = new CommandError("the server doesn't have a resource type");
 const annotations = { 'storageclass.kubernetes.io/is-default-class': 'true' };
@@ -89,6 +89,18 @@ const CASES: readonly (readonly [string, Answers, boolean, RegExp])[] = [
     { ...PLAIN, 'deployment/mysql-operator-watcher': {} },
     false,
     /logs deployment\/mysql-operator-watcher -n/,
+  ],
+  [
+    "without the archiver's Service",
+    { ...PLAIN, 'service/mysql-operator-archive': new Missing('not found') },
+    false,
+    /Services: mysql-operator-archive is missing.*"Switch modes"/,
+  ],
+  [
+    'without the right to read Services',
+    { ...PLAIN, service: forbidden },
+    true,
+    /^note .*Services: unknown/m,
   ],
   ['without the event source', { ksvc: knativeReady }, false, /event source: not found/],
   [

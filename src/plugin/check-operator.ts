@@ -76,6 +76,7 @@ export async function check(kubectl: Kubectl, paint: Paint): Promise<boolean> {
   for (const workload of workloads)
     if (workload.mode === mode && workload.title)
       await runCheck(workload.title, async () => readinessOf(workload, kubectl));
+  if (mode === 'without Knative') await runCheck('the Services', () => findServices(kubectl));
   const resync = kubectl.json<CronJob>('get', 'cronjob', RESYNC, `--namespace=${NAMESPACE}`);
   await runCheck('the last resync', async () => lastResync(await resync, kubectl, new Date()));
   await runCheck('an event to the reconciler', async () => sendTestEvent(await resync, kubectl, mode));
@@ -94,6 +95,22 @@ async function defaultClassName(kubectl: Kubectl): Promise<string> {
   throw new CheckWarning(
     `${NO_DEFAULT_CLASS}, so no volumes are provisioned for a Mysql that is created without spec.storage.storageClassName. ${NO_DEFAULT_CLASS_REMEDY}`,
   );
+}
+
+/**
+ * Throws CommandError if the Service of the reconciler or the archiver is missing, and CheckWarning if that
+ * is unknown. A switch that leaves Knative's Services in place loses them when their owners are deleted.
+ */
+async function findServices(kubectl: Kubectl): Promise<string> {
+  for (const name of ['mysql-operator', 'mysql-operator-archive'])
+    await kubectl.text(['get', 'service', name, `--namespace=${NAMESPACE}`]).catch((error: unknown) => {
+      if (error instanceof Missing)
+        throw new CommandError(
+          `${name} is missing, as can happen in a switch from Knative. Apply the manifests or run helm upgrade again: see "Switch modes" in docs/user/install.md`,
+        );
+      throw error instanceof CommandError ? new CheckWarning(`unknown: ${error.message}`) : error;
+    });
+  return 'present';
 }
 
 /**

@@ -448,7 +448,7 @@ export const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
     usage: 'check [NAME]',
     does: 'checks that a Mysql is ready for production (exit 1 if not, 3 if unknown); without NAME, checks the operator',
     needs:
-      'with NAME: get mysqls; list pods, nodes, storageclasses, prometheusrules, validatingadmissionpolicies and their bindings. Without, in mysql-operator: get cronjobs and jobs; create and delete jobs; get ksvc and apiserversources, or deployments if it runs without Knative',
+      'with NAME: get mysqls; list pods, nodes, storageclasses, prometheusrules, validatingadmissionpolicies and their bindings. Without, in mysql-operator: get cronjobs and jobs; create and delete jobs; get ksvc and apiserversources, or deployments and services if it runs without Knative',
     run: checkMysqlOrOperator,
   },
   report: {
