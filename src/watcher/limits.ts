@@ -13,9 +13,12 @@ export const LIMITS = {
   firstRetryMs: 250,
   /** The longest delay before a retry while the API server or the reconciler cannot be reached. */
   maxReconnectMs: 3_000,
-  /** The longest delay before a retry of a sweep, or of an event that the reconciler has not accepted. */
-  maxRetryMs: 30_000,
-  /** The longest time that a sweep waits for all watches to be established. */
+  /**
+   * The longest delay before a retry of an event that the reconciler has refused. It is the resync's period,
+   * because the reconciler also retries by itself, and all Mysqls may fail at once.
+   */
+  maxRetryMs: 300_000,
+  /** The longest delay before a retry of a sweep, and its longest wait for all watches to be established. */
   maxSweepDelayMs: 10_000,
   /** The maximum number of objects with an undelivered event. */
   maxPending: 5_000,

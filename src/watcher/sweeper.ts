@@ -48,7 +48,7 @@ export class Sweeper {
     const { limits, signal } = this.#options;
     this.#isRunning = true;
     for (let round = 1; this.#due.size > 0 && !signal.aborted; round += 1) {
-      await pause(backoffMs(round, limits.firstRetryMs, limits.maxRetryMs), signal);
+      await pause(backoffMs(round, limits.firstRetryMs, limits.maxSweepDelayMs), signal);
       await this.#waitForWatches();
       for (const resource of WATCHED_RESOURCES) await this.#sweepIfDue(resource);
     }
