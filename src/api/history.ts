@@ -1,0 +1,65 @@
+/**
+ * Defines the request and the result of `kubectl mysql history`, which the plugin and its Job exchange as
+ * JSON. The result is also the output of `-o json`. It holds names, but no row values and no statement text.
+ */
+
+export const CHANGE_KINDS = ['insert', 'update', 'delete', 'ddl'] as const;
+export type ChangeKind = (typeof CHANGE_KINDS)[number];
+
+/** One kind of change that a transaction has made to one object. */
+export interface Change {
+  /** `other` stands for what the log does not describe further, such as an incident. */
+  readonly kind: ChangeKind | 'other';
+  /** The keywords that name a statement, such as `DROP TABLE` or `XA COMMIT`. Row changes have none. */
+  readonly verb?: string;
+  readonly database?: string;
+  readonly table?: string;
+  /** The name of an object that is neither a database nor a table, such as a procedure. */
+  readonly object?: string;
+}
+
+export interface HistoryEntry {
+  readonly gtid: string;
+  /** The original commit time, in RFC 3339 with microseconds. */
+  readonly time: string;
+  /** The transaction's size in the binary log. */
+  readonly bytes: number;
+  readonly changes: readonly Change[];
+}
+
+/** Selects transactions. One and the same change must match `database`, `tables` and `kinds`. */
+export interface HistoryQuery {
+  /** `since` and `until` are inclusive, in RFC 3339. */
+  readonly since?: string;
+  readonly until?: string;
+  readonly database?: string;
+  readonly tables?: readonly string[];
+  readonly kinds?: readonly ChangeKind[];
+  readonly minBytes?: number;
+  /** The maximum number of transactions to return. The newest ones are kept. */
+  readonly limit: number;
+}
+
+/** A part of the requested period that could not be read. An end that is open or unknown is left out. */
+export interface HistoryGap {
+  readonly from?: string;
+  readonly to?: string;
+  readonly why: string;
+}
+
+export interface History {
+  /** The matching transactions, newest first. */
+  readonly transactions: readonly HistoryEntry[];
+  /** The periods that were read, newest first. `source` is `bucket` or the name of a member. */
+  readonly covered: readonly { readonly source: string; readonly from: string; readonly to: string }[];
+  readonly gaps: readonly HistoryGap[];
+  /** True if the search has stopped at the limit, so that older transactions may match too. */
+  readonly isTruncated: boolean;
+}
+
+/** A line of the Job's output. The transactions come newest first, and the last line is `end` or `error`. */
+export type HistoryLine =
+  | { readonly progress: string }
+  | { readonly transaction: HistoryEntry }
+  | { readonly end: Omit<History, 'transactions'> & { readonly count: number } }
+  | { readonly error: string };
