@@ -2,7 +2,7 @@
  * Parses a binlog query event, which holds a statement as text. The format is in MySQL's
  * libs/mysql/binlog/event/statement_events.h.
  */
-import { HEADER, LENGTH_AT } from './event-format.ts';
+import { HEADER, LENGTH_AT, STATEMENT_EVENTS, typeOf } from './event-format.ts';
 
 export interface Query {
   /** The session's default database, or an empty string if it had none. */
@@ -24,7 +24,15 @@ const VARIABLES_LENGTH_AT = HEADER + 11;
 const VARIABLES_AT = HEADER + 13;
 const CHECKSUM = 4;
 
-const CODE = { sqlMode: 1, timeZone: 5, catalog: 6, invoker: 11, databases: 12, ddlXid: 17 } as const;
+const CODE = {
+  sqlMode: 1,
+  charset: 4,
+  timeZone: 5,
+  catalog: 6,
+  invoker: 11,
+  databases: 12,
+  ddlXid: 17,
+} as const;
 /** The sizes in bytes of the fixed-length status variables that can precede `ddlXid`, by their type code. */
 const FIXED_LENGTHS: Readonly<Record<number, number>> = {
   0: 4,
@@ -61,6 +69,43 @@ export function queryIn(event: Buffer): Query {
     isTruncated: event.length < end,
     isAtomic,
     backslashEscapes,
+  };
+}
+
+/** A statement as bytes, with the session's settings that are needed to read it. */
+export interface RawStatement extends Pick<Query, 'database' | 'backslashEscapes'> {
+  readonly bytes: Buffer;
+  /** The ID of a collation of `character_set_client`, or 0 if the event has none. */
+  readonly collation: number;
+  readonly ansiQuotes: boolean;
+}
+
+const ANSI_QUOTES = 4;
+/** The size of the fields that a LOAD DATA event has between those of a query event and its variables. */
+const LOAD_DATA_FIELDS = 13;
+
+const variablesAt = (event: Buffer): number =>
+  VARIABLES_AT + (typeOf(event) === STATEMENT_EVENTS.loadData ? LOAD_DATA_FIELDS : 0);
+
+/** Returns the offset of the statement's text in a query or LOAD DATA event. */
+export const statementAt = (event: Buffer): number =>
+  variablesAt(event) + event.readUInt16LE(VARIABLES_LENGTH_AT) + event.readUInt8(DATABASE_LENGTH_AT) + 1;
+
+/** Parses a query or LOAD DATA event, whose checksum has been removed, without decoding its text. */
+export function rawStatementIn(event: Buffer): RawStatement {
+  const databaseAt = variablesAt(event) + event.readUInt16LE(VARIABLES_LENGTH_AT);
+  let sqlMode = 0;
+  let collation = 0;
+  for (let at = variablesAt(event); at < databaseAt; at = nextVariable(event, at)) {
+    if (event[at] === CODE.sqlMode) sqlMode = event.readUInt32LE(at + 1);
+    if (event[at] === CODE.charset) collation = event.readUInt16LE(at + 1);
+  }
+  return {
+    database: event.toString('utf8', databaseAt, statementAt(event) - 1),
+    bytes: event.subarray(statementAt(event)),
+    collation,
+    ansiQuotes: (sqlMode & ANSI_QUOTES) !== 0,
+    backslashEscapes: (sqlMode & NO_BACKSLASH_ESCAPES) === 0,
   };
 }
 

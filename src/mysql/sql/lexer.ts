@@ -8,11 +8,15 @@ export const isQuote = (char: string): boolean => char === "'" || char === '"' |
 
 const hasEscapes = (quote: string, backslashEscapes: boolean): boolean => backslashEscapes && quote !== '`';
 
-/** A pattern for a string or a quoted name. One that is not closed reaches to the end of the text. */
-export const quotedPattern = (backslashEscapes: boolean): string =>
+/**
+ * A pattern for a string or a quoted name. One that is not closed reaches to the end of the text. Under the
+ * sql_mode ANSI_QUOTES, double quotes enclose a name, in which a backslash is an ordinary character.
+ */
+export const quotedPattern = (backslashEscapes: boolean, ansiQuotes = false): string =>
   ["'", '"', '`']
     .map((quote) => {
-      const content = hasEscapes(quote, backslashEscapes) ? String.raw`[^${quote}\\]+|\\[^]` : `[^${quote}]+`;
+      const escapes = hasEscapes(quote, backslashEscapes) && !(ansiQuotes && quote === '"');
+      const content = escapes ? String.raw`[^${quote}\\]+|\\[^]` : `[^${quote}]+`;
       return `${quote}(?:${content}|${quote}${quote})*${quote}?`;
     })
     .join('|');
@@ -56,8 +60,12 @@ export function isEscaped(text: string, from: number, at: number): boolean {
  * the latter counts as executed, because the binary log turns those for later versions into plain comments.
  */
 const SKIPPED = String.raw`/\*!\d*|/\*[^]*?(?:\*/|$)|${LINE_COMMENT}[^\n]*|\*/(?!\*)`;
-const tokenPattern = (backslashEscapes: boolean): RegExp =>
-  new RegExp(String.raw`${SKIPPED}|(${quotedPattern(backslashEscapes)}|[\w$\x80-\uffff]+|\S)`, 'g');
+/** Matches a token, which it captures, or something to skip. */
+export const tokenPattern = (backslashEscapes: boolean, ansiQuotes = false): RegExp =>
+  new RegExp(
+    String.raw`${SKIPPED}|(${quotedPattern(backslashEscapes, ansiQuotes)}|[\w$\x80-\uffff]+|\S)`,
+    'g',
+  );
 const WITH_ESCAPES = tokenPattern(true);
 const WITHOUT_ESCAPES = tokenPattern(false);
 

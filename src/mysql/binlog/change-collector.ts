@@ -1,0 +1,121 @@
+/** Collects the changes of one transaction at a time from its events, without decoding any row. */
+import type { Change, ChangeKind } from '../../api/history.ts';
+import { describeStatement } from './describe-statement.ts';
+import { HEADER, STATEMENT_EVENTS, TYPE_AT } from './event-format.ts';
+import type { EventReader } from './event-splitter.ts';
+import { rawStatementIn, statementAt } from './query-event.ts';
+
+const EVENT = { xid: 16, tableMap: 19, xaPrepare: 38 } as const;
+
+/** The kinds of row events by type code: version 1, version 2, and the partial update of JSON values. */
+const ROW_KINDS: Readonly<Record<number, ChangeKind>> = {
+  23: 'insert',
+  24: 'update',
+  25: 'delete',
+  30: 'insert',
+  31: 'update',
+  32: 'delete',
+  39: 'update',
+};
+
+/**
+ * The events that change nothing by themselves: a statement's variables (5, 13, 14), the file of a LOAD DATA
+ * (9, 11, 17), ignorable events and Rows_query (28, 29), and those of Group Replication (36, 37).
+ */
+const WITHOUT_CHANGE: ReadonlySet<number> = new Set([5, 13, 14, 9, 11, 17, 28, 29, 36, 37]);
+
+const MAX_STATEMENT_BYTES = 1024 * 1024;
+/** Enough bytes of any other event, of which a table map needs the most, for its two names. */
+const HEAD_BYTES = 1024;
+const TABLE_ID_BYTES = 6;
+const DATABASE_LENGTH_AT = HEADER + 8;
+const BEGIN = 'BEGIN';
+
+interface MappedTable {
+  readonly database: string;
+  readonly table: string;
+  /** The kind of the last row event, which saves a lookup for the many that follow it in a bulk change. */
+  lastKind?: ChangeKind;
+}
+
+export class ChangeCollector implements EventReader {
+  #tables = new Map<number, MappedTable>();
+  #changes = new Map<string, Change>();
+  #isOpen = true;
+
+  /** True if the last event cannot be the end of a transaction. */
+  get isOpen(): boolean {
+    return this.#isOpen;
+  }
+
+  /** Returns the distinct changes in the order of their first events, and begins the next transaction. */
+  take(): Change[] {
+    const changes = [...this.#changes.values()];
+    this.#tables = new Map();
+    this.#changes = new Map();
+    this.#isOpen = true;
+    return changes;
+  }
+
+  bytesNeeded(type: number): number {
+    return isStatement(type) ? MAX_STATEMENT_BYTES : HEAD_BYTES;
+  }
+
+  /** The events inside a payload have no checksums. */
+  hasChecksum(): boolean {
+    return false;
+  }
+
+  onEvent(head: Buffer, isWhole: boolean): void {
+    const type = head.readUInt8(TYPE_AT);
+    const kind = ROW_KINDS[type];
+    this.#isOpen = kind !== undefined || type === EVENT.tableMap || WITHOUT_CHANGE.has(type);
+    if (kind) this.#onRows(head, kind);
+    else if (type === EVENT.tableMap) this.#onTableMap(head);
+    else if (isStatement(type)) this.#onStatement(head, isWhole);
+    else if (type === STATEMENT_EVENTS.incident) this.#add({ kind: 'other', verb: 'INCIDENT' });
+    else if (type === EVENT.xaPrepare) this.#onXaPrepare(head);
+    // An event of a later MySQL version may change anything, so it must not go unnoticed.
+    else if (type !== EVENT.xid && !this.#isOpen) this.#add({ kind: 'other' });
+  }
+
+  #onTableMap(head: Buffer): void {
+    const databaseEnd = DATABASE_LENGTH_AT + 1 + head.readUInt8(DATABASE_LENGTH_AT);
+    this.#tables.set(head.readUIntLE(HEADER, TABLE_ID_BYTES), {
+      database: head.toString('utf8', DATABASE_LENGTH_AT + 1, databaseEnd),
+      table: head.toString('utf8', databaseEnd + 2, databaseEnd + 2 + head.readUInt8(databaseEnd + 1)),
+    });
+  }
+
+  #onRows(head: Buffer, kind: ChangeKind): void {
+    const mapped = this.#tables.get(head.readUIntLE(HEADER, TABLE_ID_BYTES));
+    if (!mapped) this.#add({ kind });
+    else if (mapped.lastKind !== kind) {
+      mapped.lastKind = kind;
+      this.#add({ kind, database: mapped.database, table: mapped.table });
+    }
+  }
+
+  #onStatement(head: Buffer, isWhole: boolean): void {
+    const at = statementAt(head);
+    // Nearly all query events are a BEGIN, so skip parsing for those.
+    this.#isOpen = head.length === at + BEGIN.length && head.toString('latin1', at) === BEGIN;
+    if (this.#isOpen) return;
+    const statement = rawStatementIn(head.subarray(0, MAX_STATEMENT_BYTES));
+    const isTruncated = !isWhole || head.length > MAX_STATEMENT_BYTES;
+    for (const change of describeStatement(statement, isTruncated)) this.#add(change);
+  }
+
+  /** XA COMMIT … ONE PHASE is logged as this event too, with a flag, and is an ordinary commit. */
+  #onXaPrepare(head: Buffer): void {
+    if (head.readUInt8(HEADER) === 0) this.#add({ kind: 'other', verb: 'XA PREPARE' });
+  }
+
+  #add(change: Change): void {
+    const { kind, verb = '', database = '', table = '', object = '' } = change;
+    this.#changes.set(`${kind}${verb}\0${database}\0${table}\0${object}`, change);
+  }
+}
+
+const isStatement = (type: number): boolean =>
+  type === STATEMENT_EVENTS.query || type === STATEMENT_EVENTS.loadData;
