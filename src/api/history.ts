@@ -25,6 +25,16 @@ export interface HistoryEntry {
   /** The transaction's size in the binary log. */
   readonly bytes: number;
   readonly changes: readonly Change[];
+  /**
+   * True if `beforeGtid` may fail or stop at another transaction with this GTID, because the archive began
+   * anew after a restore, a loss or a gap. Restore to a `targetTime` just before `time` instead.
+   */
+  readonly isAmbiguous?: boolean;
+  /**
+   * True if the transaction is known not to be part of the present data, because it was undone by a restore,
+   * was lost, or belongs to an earlier Mysql of this name. Such a transaction is also ambiguous.
+   */
+  readonly isAbandoned?: boolean;
 }
 
 /** Selects transactions. One and the same change must match `database`, `tables` and `kinds`. */
@@ -53,6 +63,8 @@ export interface History {
   /** The periods that were read, newest first. `source` is `bucket` or the name of a member. */
   readonly covered: readonly { readonly source: string; readonly from: string; readonly to: string }[];
   readonly gaps: readonly HistoryGap[];
+  /** What else the user must know about the search, such as a source that failed. Each is worded like `why`. */
+  readonly notes?: readonly string[];
   /** True if the search has stopped at the limit, so that older transactions may match too. */
   readonly isTruncated: boolean;
 }
