@@ -3,10 +3,12 @@
  * as one container of the Job's pod.
  */
 import { existsSync, writeFileSync } from 'node:fs';
+import type { HistoryLine } from '../../src/api/history.ts';
 import { checksumLiveData } from '../../src/backup/compare/checksum-live-data-step.ts';
 import { compare } from '../../src/backup/compare/compare-restored-tables.ts';
 import { runBackupPreflight } from '../../src/backup/full/preflight.ts';
 import { upload } from '../../src/backup/full/upload.ts';
+import { printHistory } from '../../src/backup/history/command.ts';
 import type { BackupJobContext } from '../../src/backup/job/context-and-shared-paths.ts';
 import { emptyScratch } from '../../src/backup/job/empty-scratch-volume.ts';
 import {
@@ -33,6 +35,7 @@ Commands:
   checksum               takes checksums of a member's tables; fetch then stops the binary log at their GTID set
   compare                replays the download with adopt.sh, and compares the result with those checksums
   full-text              writes the statements with which adopt.sh rebuilds the full-text indexes of a restore
+  history                prints the transactions in the binary log that match HISTORY_QUERY, as lines of JSON
   --help                 this text
 
 Environment:
@@ -66,12 +69,31 @@ const reasonFor = (command: string, adopt: string | undefined): FailureReason =>
   return adopt === 'verify' ? 'VerifyFailed' : 'RestoreFailed';
 };
 
+/** Runs `history`, whose outcome is its output. It only reads, so a signal can end it without any cleanup. */
+async function history(): Promise<void> {
+  const print = (line: HistoryLine) => console.log(JSON.stringify(line));
+  for (const signal of ['SIGTERM', 'SIGINT'] as const) {
+    process.once(signal, () => {
+      print({ error: `the search was ended by ${signal}` });
+      process.exit(1);
+    });
+  }
+  const env = { ...readHttpProxySettings(), ...process.env };
+  const code = await printHistory(env, print, {
+    clock: () => new Date(),
+    signal: new AbortController().signal,
+  });
+  // Wait until the output is written, because an exit would discard what a full pipe has not taken yet.
+  process.stdout.write('', () => process.exit(code));
+}
+
 async function main(): Promise<void> {
   const [name = '', ...others] = process.argv.slice(2);
   if (name === '--help') {
     console.log(HELP);
     return;
   }
+  if (name === 'history' && others.length === 0) return history();
   const command = COMMANDS[name];
   if (!command || others.length > 0) {
     throw new InvalidConfig(`unknown command "${process.argv.slice(2).join(' ')}" (--help lists them)`);

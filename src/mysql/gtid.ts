@@ -96,6 +96,9 @@ export function subtract(a: GtidSet, b: GtidSet): GtidSet {
   return left;
 }
 
+/** The transactions that are in both sets. */
+export const intersection = (a: GtidSet, b: GtidSet): GtidSet => subtract(a, subtract(a, b));
+
 /** Whether every transaction of `b` is in `a`. */
 export const contains = (a: GtidSet, b: GtidSet): boolean => isEmpty(subtract(b, a));
 

@@ -3,7 +3,7 @@
  * binary log. This file does no I/O.
  */
 import { quorateGroup } from '../../mysql/group/group-from-majority-view.ts';
-import { count, type GtidSet, parseGtidSet, subtract, union } from '../../mysql/gtid.ts';
+import { count, type GtidSet, intersection, parseGtidSet, subtract, union } from '../../mysql/gtid.ts';
 import type { Member, MemberReport } from '../../mysql/members-interface.ts';
 
 export interface BinlogSource {
@@ -60,5 +60,3 @@ export function sourcesIn(
     members: online.toSorted((a, b) => Number(a.isPrimary) - Number(b.isPrimary) || missing(a) - missing(b)),
   };
 }
-
-const intersection = (a: GtidSet, b: GtidSet): GtidSet => subtract(a, subtract(a, b));

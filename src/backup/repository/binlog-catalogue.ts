@@ -46,8 +46,8 @@ export class BinlogCatalogue {
   async newest(timeline: string, around: Date, signal: AbortSignal): Promise<Segment | undefined> {
     for (const from of [new Date(around.getTime() - HOUR_MS), new Date(0)]) {
       let last: string | undefined;
-      for await (const name of this.#names(timeline, from, signal)) last = name;
-      if (last) return this.#read(timeline, last, signal);
+      for await (const name of this.names(timeline, from, signal)) last = name;
+      if (last) return this.read(timeline, last, signal);
     }
     return undefined;
   }
@@ -57,8 +57,8 @@ export class BinlogCatalogue {
    * is damaged.
    */
   segments(timeline: string, from: Date, signal: AbortSignal): AsyncIterable<Segment> {
-    return mapConcurrently(this.#names(timeline, from, signal), CONCURRENCY, (name) =>
-      this.#read(timeline, name, signal),
+    return mapConcurrently(this.names(timeline, from, signal), CONCURRENCY, (name) =>
+      this.read(timeline, name, signal),
     );
   }
 
@@ -151,7 +151,8 @@ export class BinlogCatalogue {
     );
   }
 
-  async *#names(timeline: string, from: Date, signal: AbortSignal): AsyncGenerator<string> {
+  /** Yields the names of the segments whose upload began at `from` or later, in order. */
+  async *names(timeline: string, from: Date, signal: AbortSignal): AsyncGenerator<string> {
     const folder = `${this.#folder}${timeline}/`;
     for await (const { key } of this.#list(folder, signal, folder + segmentNamePrefixAt(from))) {
       if (isIndex(key)) yield key.slice(folder.length, -INDEX.length);
@@ -172,7 +173,8 @@ export class BinlogCatalogue {
     return `${this.#folder}${timeline}/${name}${INDEX}`;
   }
 
-  async #read(timeline: string, name: string, signal: AbortSignal): Promise<Segment> {
+  /** Downloads a segment's index. Throws Permanent if it is damaged. */
+  async read(timeline: string, name: string, signal: AbortSignal): Promise<Segment> {
     return parseIndex(
       name,
       await readDocument(this.#store, this.#index(timeline, name), MAX_INDEX_BYTES, signal),

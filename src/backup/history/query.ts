@@ -1,0 +1,107 @@
+/** Parses the query of `backup history`, and decides which transactions match it. This file does no I/O. */
+import { CHANGE_KINDS, type Change, type HistoryEntry, type HistoryQuery } from '../../api/history.ts';
+import { OWNERS_SCHEMA } from '../../api/operator-account-names.ts';
+import { microsOf } from '../../api/timestamp.ts';
+import { Permanent } from '../../errors.ts';
+import { isRecord } from '../../util/is-record.ts';
+import { type Check, isLength, isNonEmptyText } from '../repository/validate-json-document.ts';
+
+/** A query whose times are in microseconds since 1970. An open end is infinite. */
+export type Query = Omit<HistoryQuery, 'since' | 'until'> & {
+  readonly since: number;
+  readonly until: number;
+};
+
+/** The highest limit, which bounds the memory of a search. */
+const MAX_LIMIT = 10_000;
+
+const isTime: Check = (value) => typeof value === 'string' && microsOf(value) !== undefined;
+const listOf =
+  (check: Check): Check =>
+  (value) =>
+    Array.isArray(value) && value.every(check);
+
+const FIELDS: Readonly<Record<keyof HistoryQuery, readonly [Check, string]>> = {
+  since: [isTime, 'a time like 2026-12-17T04:00:00Z'],
+  until: [isTime, 'a time like 2026-12-17T04:00:00Z'],
+  database: [isNonEmptyText, 'a name'],
+  tables: [listOf(isNonEmptyText), 'a list of names'],
+  kinds: [
+    listOf((value) => CHANGE_KINDS.some((kind) => kind === value)),
+    `a list of ${CHANGE_KINDS.join(', ')}`,
+  ],
+  minBytes: [isLength, 'a whole number'],
+  limit: [
+    (value) => isLength(value) && Number(value) >= 1 && Number(value) <= MAX_LIMIT,
+    `from 1 to ${MAX_LIMIT}`,
+  ],
+};
+
+/** Parses the value of HISTORY_QUERY. Throws Permanent, naming the field to correct. */
+export function parseQuery(text: string | undefined): Query {
+  const query = jsonIn(text ?? '');
+  assertQuery(query);
+  const since = microsOf(query.since ?? '') ?? Number.NEGATIVE_INFINITY;
+  const until = microsOf(query.until ?? '') ?? Number.POSITIVE_INFINITY;
+  if (since > until) throw new Permanent('since in HISTORY_QUERY must not be later than until');
+  return { ...query, since, until };
+}
+
+function jsonIn(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+function assertQuery(query: unknown): asserts query is HistoryQuery {
+  if (!isRecord(query) || query.limit === undefined)
+    throw new Permanent('HISTORY_QUERY must be JSON like {"limit":50}');
+  const unknown = Object.keys(query).find((field) => !Object.hasOwn(FIELDS, field));
+  if (unknown !== undefined)
+    throw new Permanent(
+      `HISTORY_QUERY has the unknown field "${unknown}": use the plugin of the operator's version`,
+    );
+  for (const [field, [isValid, expected]] of Object.entries(FIELDS)) {
+    if (field in query && !isValid(query[field]))
+      throw new Permanent(`${field} in HISTORY_QUERY must be ${expected}`);
+  }
+}
+
+/** True if a transaction passes all filters but the period. In doubt it passes, as it may be the mistake. */
+export const matches = (query: Query, { bytes, changes }: Pick<HistoryEntry, 'bytes' | 'changes'>): boolean =>
+  bytes >= (query.minBytes ?? 0) &&
+  changes.some(
+    (change) => isOfKind(query, change) && isInDatabase(query, change) && isOfTable(query, change),
+  );
+
+/** Matches the verbs of statements that name no table because they change none, unlike DROP DATABASE. */
+const CHANGES_NO_TABLE = /^(GRANT|REVOKE|FLUSH|(CREATE|ALTER) DATABASE)\b|\b(USER|ROLE|PASSWORD)$/;
+
+const isOfKind = ({ kinds }: Query, { kind }: Change): boolean =>
+  !kinds?.length || kind === 'other' || kinds.includes(kind);
+
+function isInDatabase({ database }: Query, change: Change): boolean {
+  if (database === undefined) return change.database !== OWNERS_SCHEMA;
+  return change.database === undefined ? mayChangeAnyTable(change) : isSameName(database, change.database);
+}
+
+function isOfTable({ tables }: Query, change: Change): boolean {
+  if (!tables?.length) return true;
+  const { table } = change;
+  return table === undefined ? mayChangeAnyTable(change) : tables.some((name) => isSameName(name, table));
+}
+
+const mayChangeAnyTable = ({ object, verb = '' }: Change): boolean =>
+  object === undefined && !CHANGES_NO_TABLE.test(verb);
+
+/**
+ * Compares names without regard to letter case. With lower_case_table_names, row events have a name in lower
+ * case and DDL has it as it was typed, and the log does not record that setting.
+ */
+const isSameName = (one: string, other: string): boolean =>
+  one === other || foldCase(one) === foldCase(other);
+
+/** Folds letter case. MySQL maps İ to i and Σ always to σ, which JavaScript does not. */
+const foldCase = (name: string): string => name.replaceAll('İ', 'i').toLowerCase().replaceAll('ς', 'σ');
