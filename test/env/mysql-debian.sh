@@ -5,7 +5,21 @@ set -euo pipefail
 # shellcheck source=test/env/conda.sh
 . "$(dirname "$0")/conda.sh"
 version=$1 folder=$TEST_TOOLS/${1%.*}/bin
-[ "$(cat "$folder/.fetched" 2>/dev/null)" != "$version" ] || exit 0
+
+# Writes each missing launcher. The programs need a newer libc than the system has, so they start through their own loader.
+write_launchers() {
+  libraries=$folder/root/usr/lib/$(uname -m)-linux-gnu
+  for program in "$folder"/root/usr/{sbin/mysqld,bin/mysql,bin/mysqlbinlog,bin/mysql_tzinfo_to_sql}; do
+    [ ! -e "$folder/${program##*/}" ] || continue
+    printf '#!/bin/sh\nexec %q --library-path %q %q "$@"\n' "$libraries"/ld-linux-*.so.? "$libraries" "$program" |
+      install /dev/stdin "$folder/${program##*/}"
+  done
+}
+
+if [ "$(cat "$folder/.fetched" 2>/dev/null)" = "$version" ]; then
+  write_launchers
+  exit 0
+fi
 fail() { echo "MySQL $version: $1. Set DEBIAN_MIRROR to a Debian archive whose unstable has it" >&2; exit 1; }
 
 # shellcheck disable=SC2016 # apt's own placeholder
@@ -25,10 +39,5 @@ echo "fetching mysql-server-core=$version" >&2
 rm -rf "$folder"
 mkdir -p "$folder"
 for package in "$work"/archives/*.deb; do dpkg-deb --extract "$package" "$folder/root"; done
-# the programs need a newer libc than the system has, so they start through their own loader
-libraries=$folder/root/usr/lib/$(uname -m)-linux-gnu
-for program in "$folder"/root/usr/{sbin/mysqld,bin/mysql,bin/mysql_tzinfo_to_sql}; do
-  printf '#!/bin/sh\nexec %q --library-path %q %q "$@"\n' "$libraries"/ld-linux-*.so.? "$libraries" "$program" |
-    install /dev/stdin "$folder/${program##*/}"
-done
+write_launchers
 echo "$version" >"$folder/.fetched"

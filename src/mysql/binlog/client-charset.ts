@@ -2,6 +2,7 @@
  * Reads a logged statement in its client's character set. Only names are decoded. A decoder could take a
  * quote after a binary value for part of a character, and the text of later values would then look like SQL.
  */
+import { isUtf8 } from 'node:buffer';
 import type { RawStatement } from './query-event.ts';
 
 /** The collation IDs of the client character sets other than UTF-8, by their labels for TextDecoder. */
@@ -42,6 +43,26 @@ const ENCODINGS: ReadonlyMap<number, string> = new Map(
   Object.entries(COLLATIONS).flatMap(([label, ids]) => ids.map((id) => [id, label] as const)),
 );
 
+/** Patterns for the beginnings of the statements that the server composes itself for the log. */
+const NAME = '(?:`(?:[^`]|``)*`|"(?:[^"]|"")*")';
+const DEFINER = `^CREATE DEFINER=${NAME}@${NAME}`;
+const REWRITTEN = new RegExp(
+  `^(CREATE|ALTER) (OR REPLACE )?ALGORITHM=|${DEFINER} (PROCEDURE|FUNCTION) |^LOAD `,
+);
+const SHOW_CREATE_TABLE = /^CREATE TABLE [^\n]* \(\n {2}[`"]/;
+
+/**
+ * Corrects the character set of a statement that the server has composed. Its names are in UTF-8, although
+ * its event names the client's set. The server does that for views, routines and LOAD DATA, and for some
+ * tables, such as those of CREATE TABLE … SELECT. A dump defines tables in the same form, but in its own set.
+ */
+export function withActualCharset(statement: RawStatement): RawStatement {
+  if (!ENCODINGS.has(statement.collation)) return statement;
+  const start = statement.bytes.toString('latin1', 0, 1024);
+  const isComposed = REWRITTEN.test(start) || (SHOW_CREATE_TABLE.test(start) && isUtf8(statement.bytes));
+  return isComposed ? { ...statement, collation: 0 } : statement;
+}
+
 /**
  * Returns the statement for the lexer, with one character for each byte. The second byte of a pair is raised
  * by 256, so that the lexer takes it for a letter. Encoding the text as latin1 drops that offset again.
@@ -50,9 +71,10 @@ export function lexableText({ bytes, collation, backslashEscapes }: RawStatement
   const text = bytes.toString('latin1');
   const pair = PAIRS[ENCODINGS.get(collation) ?? ''];
   if (!pair || GB2312.includes(collation)) return text;
-  // For the server, a backslash escapes a single byte, even one that could begin a pair.
-  return text.replace(new RegExp(backslashEscapes ? String.raw`\\[^]|${pair}` : pair, 'g'), (two) =>
-    two[0] === '\\' ? two : two.charAt(0) + String.fromCharCode(two.charCodeAt(1) + 256),
+  // The server adds a definer in UTF-8. A backslash escapes a single byte, even one that could begin a pair.
+  const unpaired = backslashEscapes ? String.raw`${DEFINER}|\\[^]` : DEFINER;
+  return text.replace(new RegExp(`${unpaired}|(${pair})`, 'g'), (all, two?: string) =>
+    two ? two.charAt(0) + String.fromCharCode(two.charCodeAt(1) + 256) : all,
   );
 }
 

@@ -36,13 +36,7 @@ const trigger: NameReader = (cursor) => {
 const database: NameReader = (cursor, action) => {
   const isUnnamed = action === 'ALTER' && cursor.take('DEFAULT', 'CHARACTER', 'CHAR', 'COLLATE', 'READ');
   const name = isUnnamed ? cursor.database : cursor.identifier();
-  // These two options are not reserved words, so they are a name if another option follows.
-  const isOption =
-    action === 'ALTER' &&
-    /^(CHARSET|ENCRYPTION)$/i.test(name ?? '') &&
-    !cursor.take('DEFAULT', 'CHARACTER', 'CHAR', 'COLLATE', 'READ', 'CHARSET', 'ENCRYPTION');
-  const altered = isOption ? cursor.database : name;
-  return [altered ? { database: altered } : {}];
+  return [name ? { database: name } : {}];
 };
 
 const tablespace: NameReader = (cursor) => {

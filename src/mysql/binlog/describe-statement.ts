@@ -27,10 +27,7 @@ const DDL_WITHOUT_NAMES = [
 
 /** `isTruncated` is true if `statement` has only the beginning of the text. */
 export function describeStatement(statement: RawStatement, isTruncated: boolean): Change[] {
-  const cursor = new StatementCursor(
-    isRewrittenInUtf8(statement) ? { ...statement, collation: 0 } : statement,
-    isTruncated,
-  );
+  const cursor = new StatementCursor(statement, isTruncated);
   if (cursor.take(...WITHOUT_CHANGE)) return [];
   const other = cursor.take(...OTHER_VERBS);
   if (other) return [{ kind: 'other', verb: other }];
@@ -38,11 +35,3 @@ export function describeStatement(statement: RawStatement, isTruncated: boolean)
   if (verb) return [{ kind: 'ddl', verb }];
   return describeDml(cursor) ?? describeDdl(cursor) ?? [{ kind: 'other' }];
 }
-
-/**
- * True for the definition that the server logs in place of CREATE TABLE … SELECT. It is in UTF-8, although
- * its event names the client's character set.
- */
-const isRewrittenInUtf8 = ({ bytes }: RawStatement): boolean =>
-  bytes.toString('latin1', 0, 13) === 'CREATE TABLE ' &&
-  bytes.subarray(-18).toString('latin1') === ' START TRANSACTION';

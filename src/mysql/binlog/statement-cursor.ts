@@ -3,7 +3,7 @@
  * so that no caller can pass on a literal by mistake.
  */
 import { tokenPattern, unquoted } from '../sql/lexer.ts';
-import { decodeName, lexableText } from './client-charset.ts';
+import { decodeName, lexableText, withActualCharset } from './client-charset.ts';
 import type { RawStatement } from './query-event.ts';
 
 export interface QualifiedName {
@@ -26,9 +26,9 @@ export class StatementCursor {
 
   constructor(statement: RawStatement, isTruncated: boolean) {
     this.database = statement.database;
-    this.#statement = statement;
+    this.#statement = withActualCharset(statement);
     this.#isTruncated = isTruncated;
-    this.#text = lexableText(statement);
+    this.#text = lexableText(this.#statement);
     this.#pattern = tokenPattern(statement.backslashEscapes, statement.ansiQuotes);
   }
 

@@ -1,0 +1,105 @@
+/** Compares our reading of a group's binary logs with mysqlbinlog's, for a seeded workload and a failover. */
+import assert from 'node:assert/strict';
+import { createReadStream } from 'node:fs';
+import { after, before, describe, test } from 'node:test';
+import { eventually } from '../../support/eventually.ts';
+import { Random, SEED } from '../../support/random.ts';
+import { changeText, summariesOf } from '../../support/summaries.ts';
+import { ACCESS, Machine, membersOf, stateOf } from '../support/group.ts';
+import { atLeast, without } from '../support/installation.ts';
+import { binlogFilesOf, noMysqlbinlog, printedTransactions } from '../support/mysqlbinlog.ts';
+import type { Pod } from '../support/pod.ts';
+
+const { signal } = new AbortController();
+const TABLES = ['app.orders', 'app.注文', 'app.заказы'];
+const COLUMNS = '(id INT AUTO_INCREMENT PRIMARY KEY, v LONGTEXT, j JSON)';
+
+/** Returns statements in which each form of transaction occurs several times, with random settings. */
+function workload(random: Random): string[] {
+  const table = () => random.pick(TABLES);
+  const insert = () =>
+    `INSERT INTO ${table()} (v, j) VALUES (REPEAT('v', ${random.pick([1, 500, 200_000])}), JSON_OBJECT('n', 0, 'pad', REPEAT('p', 200)))`;
+  const update = () => `UPDATE ${table()} SET j = JSON_SET(j, '$.n', ${random.below(1000)}) LIMIT 2`;
+  const write = () => random.pick([insert, update, () => `DELETE FROM ${table()} LIMIT 1`])();
+  const xa = (...end: string[]) => ["XA START 'x'", insert(), write(), "XA END 'x'", ...end];
+  const forms = [
+    () => [insert(), update(), write()],
+    () => ['BEGIN', write(), write(), write(), write(), 'COMMIT'],
+    () => xa("XA PREPARE 'x'", "XA COMMIT 'x'"),
+    () => xa("XA PREPARE 'x'", "XA ROLLBACK 'x'"),
+    () => xa("XA COMMIT 'x' ONE PHASE"),
+    () => [`ALTER TABLE ${table()} COMMENT 'c'`, 'FLUSH BINARY LOGS'],
+    () => [`CREATE TABLE app.copy LIKE ${table()}`, 'TRUNCATE TABLE app.copy', 'DROP TABLE app.copy'],
+    () => [
+      `SET gtid_next = 'bbbbbbbb-bbbb-4bbb-8bbb-bbbbbbbbbbbb:${1 + random.below(2 ** 40)}'`,
+      'BEGIN',
+      'COMMIT',
+    ],
+  ];
+  const settings = () => [
+    `SET gtid_next = 'AUTOMATIC${atLeast('8.3.0') ? random.pick(['', ':batch']) : ''}'`,
+    `SET binlog_transaction_compression = ${random.below(2)}, binlog_rows_query_log_events = ${random.below(2)}`,
+    `SET binlog_row_image = ${random.pick(['FULL', 'MINIMAL', 'NOBLOB'])}`,
+    `SET binlog_row_value_options = '${random.pick(['', 'PARTIAL_JSON'])}'`,
+  ];
+  return Array.from({ length: 6 }, () => forms.flatMap((form) => [...settings(), ...form()])).flat();
+}
+
+describe('the history of a group', { skip: noMysqlbinlog || without('compressed log', '8.0.20') }, () => {
+  let machine: Machine;
+  let survivors: readonly [Pod, Pod];
+  /** The binlog files of all members, including the one that was killed. */
+  const files: string[] = [];
+
+  before(async () => {
+    machine = await Machine.create();
+    const first = await machine.started(0);
+    survivors = await Promise.all([machine.started(1), machine.started(2)]);
+    const [second, third] = survivors;
+    const members = membersOf(first, ...survivors);
+    await members.bootstrap(first.member, ACCESS, { expected: '' }, signal);
+    for (const pod of survivors) {
+      await members.join(pod.member, ACCESS, [first.member], signal);
+      await eventually('it is ONLINE', 60, async () => (await stateOf(pod)) === 'ONLINE');
+    }
+    await eventually('the successor is chosen', 60, () =>
+      second.sql('SET GLOBAL group_replication_member_weight = 100'),
+    );
+    const random = new Random(SEED);
+    await first.sql(
+      'CREATE DATABASE app',
+      ...[...TABLES, 'app.audit'].map((table) => `CREATE TABLE ${table} ${COLUMNS}`),
+      // Each insert into the orders maps the audit table, but only some of them write to it.
+      'CREATE TRIGGER app.audits AFTER INSERT ON app.orders FOR EACH ROW IF LENGTH(NEW.v) > 1 THEN INSERT INTO app.audit () VALUES (); END IF',
+      ...workload(random),
+    );
+    files.push(...(await binlogFilesOf(first)));
+    await first.kill();
+    await eventually('another member takes writes', 120, () => second.sql('TRUNCATE TABLE app.audit'));
+    await second.sql(...workload(random));
+    const [{ gtids } = assert.fail()] = await second.sql('SELECT @@gtid_executed AS gtids');
+    await third.sql(`DO WAIT_FOR_EXECUTED_GTID_SET('${gtids}', 60)`);
+    for (const pod of survivors) files.push(...(await binlogFilesOf(pod)));
+  });
+  after(() => machine[Symbol.asyncDispose]());
+
+  test('every file has the GTIDs, times, sizes, tables and kinds that mysqlbinlog prints', async () => {
+    const summaries = (await Promise.all(files.map((file) => summariesOf(createReadStream(file))))).flat();
+    assert.deepEqual(
+      summaries.map(({ source, number, committedAt, bytes, changes }) => ({
+        gtid: `${source}:${number}`,
+        committedAt,
+        bytes,
+        changes: changes.map(changeText),
+      })),
+      await printedTransactions(files),
+    );
+    const writes = summaries.filter(({ changes }) => changes.length > 0);
+    assert.equal(new Set(writes.map(({ origin }) => origin)).size, 2);
+    assert.equal(new Set(writes.flatMap(({ changes }) => changes.map(({ kind }) => kind))).size, 5);
+    assert.equal(
+      writes.some(({ source }) => source.endsWith(':batch')),
+      atLeast('8.3.0'),
+    );
+  });
+});
