@@ -1,4 +1,5 @@
 /** Reads the binlog archive backwards, without listing all of it or downloading more indexes than needed. */
+import { Readable } from 'node:stream';
 import { microsOf } from '../../api/timestamp.ts';
 import { Permanent } from '../../errors.ts';
 import { count, parseGtidSet } from '../../mysql/gtid.ts';
@@ -9,11 +10,14 @@ import { decodeChunk } from '../repository/chunk-encoding.ts';
 import { type Key, readKeys } from '../repository/encryption.ts';
 import { gtidsAfterSegment, type Segment } from '../repository/index-of-one-segment.ts';
 import { mapConcurrently } from '../repository/map-concurrently.ts';
+import { readAtMost } from '../store/response-limits.ts';
 import { StoreError } from '../store/store.ts';
 import type { LogPart } from './log-part.ts';
 
 /** The number of indexes that are downloaded at once, and within which overlapping segments are sorted. */
 const LOOKAHEAD = 8;
+/** The stored size up to which a segment is downloaded before its turn. */
+const MAX_PREFETCH_BYTES = 1024 * 1024;
 const HOUR_MS = 3_600_000;
 /** The period that one listing spans grows until it has this many segments. */
 const NAMES_PER_LISTING = 1_000;
@@ -31,6 +35,7 @@ export class Archive {
   readonly #job: Omit<BackupJobContext, 'say'>;
   readonly #catalogue: BinlogCatalogue;
   readonly #keys: readonly Key[];
+  readonly #prefetched = new WeakMap<Segment, Buffer>();
 
   constructor(job: Omit<BackupJobContext, 'say'>) {
     this.#job = job;
@@ -83,6 +88,23 @@ export class Archive {
     yield* held.map((one) => one.index);
   }
 
+  /**
+   * Passes indexes through, and downloads the small segments that `isNeeded` accepts a few at a time. A search
+   * through thousands of them would otherwise spend its time waiting for the store.
+   */
+  prefetching(indexes: AsyncIterable<Index>, isNeeded: (segment: Segment) => boolean): AsyncIterable<Index> {
+    const { store, signal } = this.#job;
+    return mapConcurrently(indexes, LOOKAHEAD, async (index) => {
+      if ('damage' in index || index.bytes > MAX_PREFETCH_BYTES || !isNeeded(index)) return index;
+      // After a failure, the segment is downloaded again in its turn, which reports the error.
+      const stored = await readAtMost(store.get(this.#catalogue.key(index), signal), index.bytes).catch(
+        () => undefined,
+      );
+      if (stored) this.#prefetched.set(index, stored);
+      return index;
+    });
+  }
+
   /** Describes a segment as a part of the log, whose `read` can throw MissingKey. */
   partOf(segment: Segment): LogPart {
     const { name, bytes, sha256 } = segment;
@@ -96,8 +118,9 @@ export class Archive {
       begun: segmentStartTimeMs(name) * 1_000,
       read: () => {
         const key = this.#keyOf(segment);
+        const prefetched = this.#prefetched.get(segment);
         return decodeChunk(
-          store.get(this.#catalogue.key(segment), signal),
+          prefetched ? Readable.from([prefetched]) : store.get(this.#catalogue.key(segment), signal),
           { key: name, bytes, sha256 },
           key,
         );

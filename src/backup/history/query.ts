@@ -76,11 +76,15 @@ export const matches = (query: Query, { bytes, changes }: Pick<HistoryEntry, 'by
     (change) => isOfKind(query, change) && isInDatabase(query, change) && isOfTable(query, change),
   );
 
-/** Matches the verbs of statements that name no table because they change none, unlike DROP DATABASE. */
-const CHANGES_NO_TABLE = /^(GRANT|REVOKE|FLUSH|(CREATE|ALTER) DATABASE)\b|\b(USER|ROLE|PASSWORD)$/;
+/**
+ * Matches the verbs that name no table because they change none, unlike DROP DATABASE. The rows before an XA
+ * PREPARE or a ROLLBACK are changes of their own in the same transaction.
+ */
+const CHANGES_NO_TABLE =
+  /^(GRANT|REVOKE|FLUSH|ROLLBACK|XA PREPARE|(CREATE|ALTER) DATABASE)\b|\b(USER|ROLE|PASSWORD)$/;
 
-const isOfKind = ({ kinds }: Query, { kind }: Change): boolean =>
-  !kinds?.length || kind === 'other' || kinds.includes(kind);
+const isOfKind = ({ kinds }: Query, change: Change): boolean =>
+  !kinds?.length || (change.kind === 'other' ? mayChangeAnyTable(change) : kinds.includes(change.kind));
 
 function isInDatabase({ database }: Query, change: Change): boolean {
   if (database === undefined) return change.database !== OWNERS_SCHEMA;
@@ -89,12 +93,14 @@ function isInDatabase({ database }: Query, change: Change): boolean {
 
 function isOfTable({ tables }: Query, change: Change): boolean {
   if (!tables?.length) return true;
-  const { table } = change;
-  return table === undefined ? mayChangeAnyTable(change) : tables.some((name) => isSameName(name, table));
+  // A view is logged as an object, but users know it as a table.
+  const name = change.table ?? change.object;
+  if (name !== undefined && tables.some((table) => isSameName(table, name))) return true;
+  return change.table === undefined && mayChangeAnyTable(change);
 }
 
 const mayChangeAnyTable = ({ object, verb = '' }: Change): boolean =>
-  object === undefined && !CHANGES_NO_TABLE.test(verb);
+  (object === undefined || verb === 'DROP TRIGGER') && !CHANGES_NO_TABLE.test(verb);
 
 /**
  * Compares names without regard to letter case. With lower_case_table_names, row events have a name in lower

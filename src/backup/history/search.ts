@@ -129,12 +129,15 @@ export class Search {
   /** Resolves with the damage of the timeline's oldest index, if the search has met any. */
   async #searchTimeline(bucket: Bucket, timeline: string): Promise<string | undefined> {
     let damage: string | undefined;
-    for await (const index of bucket.archive.backwards(timeline, await this.#endOf(bucket, timeline))) {
+    const { archive } = bucket;
+    const indexes = archive.backwards(timeline, await this.#endOf(bucket, timeline));
+    const isNeeded = (segment: Segment) => this.#hasRead && this.#isInPeriod(archive.partOf(segment));
+    for await (const index of archive.prefetching(indexes, isNeeded)) {
       if ('damage' in index) {
         damage = index.damage;
         continue;
       }
-      const part = bucket.archive.partOf(index);
+      const part = archive.partOf(index);
       if (chainOf(index) === this.#chain) this.#coverage.approach(part, damage ?? WHY.missing);
       else this.#coverage.changeChain(part, damage ?? WHY.newChain);
       this.#chain = chainOf(index);
@@ -171,11 +174,10 @@ export class Search {
   }
 
   async #searchSegment({ name, history }: Segment, part: LogPart): Promise<void> {
-    const { since, until } = this.#query;
     const isOwn = this.#chain === this.#ownChain;
     const present = descendsFrom(this.#all, history) ? this.#present : EMPTY;
     try {
-      await this.#visit(part, part.first <= until && part.last >= since, isOwn ? undefined : present);
+      await this.#visit(part, this.#isInPeriod(part), isOwn ? undefined : present);
     } catch (error) {
       if (error instanceof StoreError && error.reason !== 'missing') throw error;
       const why =
@@ -187,6 +189,11 @@ export class Search {
     if (isOwn) this.#present = intersection(this.#present, part.before);
   }
 
+  #isInPeriod({ first, last }: LogPart): boolean {
+    return first <= this.#query.until && last >= this.#query.since;
+  }
+
+  /** Scans a part's unread transactions if it is in the period, and records the search's progress. */
   async #visit(part: LogPart, isInPeriod: boolean, present?: GtidSet): Promise<void> {
     const wanted = intersection(part.added, this.#coverage.unread);
     if (isEmpty(wanted)) {
@@ -196,6 +203,7 @@ export class Search {
     }
     this.#coverage.pass(part, isInPeriod ? await this.#findings.scan(part, wanted, present) : undefined);
     this.#hasRead ||= isInPeriod;
+    // The GTIDs of an unrelated timeline say nothing about the present data.
     if (present !== EMPTY) this.#present = subtract(this.#present, part.added);
   }
 

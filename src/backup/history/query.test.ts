@@ -1,0 +1,62 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Change, HistoryQuery } from '../../api/history.ts';
+import { matches, parseQuery } from './query.ts';
+
+const passes = (query: Partial<HistoryQuery>, ...changes: Change[]) =>
+  matches(parseQuery(JSON.stringify({ limit: 1, ...query })), { bytes: 100, changes });
+const ORDERS = { database: 'shop', tables: ['orders'] };
+const INSERT: Change = { kind: 'insert', database: 'shop', table: 'orders' };
+
+test('a table filter passes whatever may have changed the table', () => {
+  const changes: Change[] = [
+    INSERT,
+    { kind: 'ddl', verb: 'DROP TABLE', database: 'Shop', table: 'ORDERS' },
+    { kind: 'ddl', verb: 'DROP DATABASE', database: 'shop' },
+    { kind: 'ddl', verb: 'DROP VIEW', database: 'shop', object: 'orders' },
+    { kind: 'ddl', verb: 'DROP TRIGGER', database: 'shop', object: 'audit' },
+    { kind: 'other', verb: 'XA COMMIT' },
+    { kind: 'delete' },
+  ];
+  assert.deepEqual(
+    changes.filter((change) => !passes(ORDERS, change)),
+    [],
+  );
+  assert.ok(passes({ ...ORDERS, kinds: ['delete'] }, { kind: 'other' }));
+});
+
+test('a table filter rejects what is known to have changed something else', () => {
+  const changes: Change[] = [
+    { ...INSERT, table: 'items' },
+    { kind: 'ddl', verb: 'DROP DATABASE', database: 'blog' },
+    { kind: 'ddl', verb: 'DROP PROCEDURE', database: 'shop', object: 'bill' },
+    { kind: 'ddl', verb: 'CREATE USER' },
+    { kind: 'other', verb: 'XA PREPARE' },
+  ];
+  assert.deepEqual(
+    changes.filter((change) => passes(ORDERS, change)),
+    [],
+  );
+});
+
+test('one change must pass all filters, and the size is inclusive', () => {
+  assert.ok(!passes({ ...ORDERS, kinds: ['delete'] }, INSERT, { ...INSERT, kind: 'delete', table: 'items' }));
+  assert.deepEqual(
+    [100, 101].map((minBytes) => passes({ minBytes }, INSERT)),
+    [true, false],
+  );
+});
+
+test("empty transactions are left out, and so are the operator's unless they are asked for", () => {
+  const own = { ...INSERT, database: 'mysql_operator' };
+  assert.ok(!passes({}) && !passes({}, own));
+  assert.ok(passes({}, own, INSERT) && passes({ database: own.database }, own));
+});
+
+test('an invalid query is refused with the field to correct', () => {
+  assert.throws(() => parseQuery(undefined), /must be JSON like/);
+  assert.throws(() => passes({ limit: 10_001 }), /limit .* from 1 to 10000/);
+  assert.throws(() => passes({ limit: 1.5 }), /limit/);
+  assert.throws(() => passes({ since: 'yesterday' }), /since .* a time like/);
+  assert.throws(() => parseQuery('{"limit":1,"table":"a"}'), /unknown field "table"/);
+});

@@ -1,0 +1,128 @@
+/** `backup history` on the logs of a real group, and on the encrypted segments that the archiver made of them. */
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import type { History, HistoryQuery } from '../../../src/api/history.ts';
+import { searchHistory } from '../../../src/backup/history/command.ts';
+import { parseQuery } from '../../../src/backup/history/query.ts';
+import { readSettings } from '../../../src/backup/job/settings.ts';
+import { BinlogCatalogue } from '../../../src/backup/repository/binlog-catalogue.ts';
+import { storeFrom } from '../../../src/backup/store/from-env.ts';
+import { serveStore } from '../../../src/dev/fakes/store/index.ts';
+import { eventually } from '../../support/eventually.ts';
+import { Bucket } from '../support/bucket.ts';
+import { ACCESS, Machine, membersOf, stateOf } from '../support/group.ts';
+import { noMysqld } from '../support/installation.ts';
+import type { Pod } from '../support/pod.ts';
+
+const { signal } = new AbortController();
+const CLUSTER = { namespace: 'shop', name: 'db' };
+const tablesIn = ({ transactions }: History) => transactions.map(({ changes }) => changes[0]?.table).join('');
+const whysIn = ({ gaps }: History) => gaps.map(({ why }) => why).join('\n');
+
+async function purge(pod: Pod, filesToKeep: number): Promise<void> {
+  await eventually('no reader keeps the files from being purged', 30, async () => {
+    const files = await pod.sql('SHOW BINARY LOGS');
+    await pod.sql(`PURGE BINARY LOGS TO '${files.at(-filesToKeep)?.Log_name}'`);
+    return files.length === filesToKeep;
+  });
+}
+
+test('a search joins the logs of members and the bucket', { skip: noMysqld }, async (t) => {
+  await using machine = await Machine.create();
+  await using bucket = new Bucket(await serveStore(), machine);
+  const [primary, secondary] = await Promise.all([machine.started(0), machine.started(1)]);
+  const members = membersOf(primary, secondary);
+  await members.bootstrap(primary.member, ACCESS, { expected: '' }, signal);
+  const { folder } = await bucket.volume();
+  const store = storeFrom(bucket.fake.env);
+  const search = (query: Partial<HistoryQuery>, pods: readonly Pod[], hasBucket: boolean) =>
+    searchHistory(parseQuery(JSON.stringify({ limit: 50, kinds: ['insert'], ...query })), {
+      settings: readSettings({
+        CLUSTER_NAMESPACE: CLUSTER.namespace,
+        CLUSTER_NAME: CLUSTER.name,
+        DONORS: pods.map(({ port }) => `127.0.0.1:${port}`).join(),
+        CREDENTIALS: join(primary.folder, 'credentials'),
+        TRUST: join(primary.folder, 'tls'),
+        BACKUP_KEYS: join(folder, 'keys'),
+      }),
+      store: hasBucket ? store : undefined,
+      clock: () => new Date(),
+      say: () => undefined,
+      signal,
+    });
+  const write = (table: string) => [
+    `CREATE TABLE app.${table} (id INT PRIMARY KEY)`,
+    `INSERT INTO app.${table} VALUES (1)`,
+  ];
+  const FLUSH = 'FLUSH BINARY LOGS';
+  await bucket.archive(primary);
+  await primary.sql('CREATE DATABASE app', ...write('a'), FLUSH, FLUSH, ...write('b'));
+  await bucket.archive(primary, 2);
+  await primary.sql(...write('c'), FLUSH, ...write('d'));
+  await bucket.archive(primary);
+  await primary.sql(FLUSH, ...write('e'));
+  const whole = await search({}, [primary], false);
+
+  await t.test('a member alone serves its files, within the limit and the period', async () => {
+    assert.deepEqual([tablesIn(whole), whole.gaps, whole.notes], ['edcba', [], undefined]);
+    assert.equal(tablesIn(await search({ limit: 3 }, [primary], false)), 'edc');
+    const [, until = '', , since = ''] = whole.transactions.map(({ time }) => time);
+    assert.equal(tablesIn(await search({ since, until }, [primary], false)), 'dcb');
+  });
+
+  await members.join(secondary.member, ACCESS, [primary.member], signal);
+  await eventually('both are ONLINE', 60, async () => (await stateOf(secondary)) === 'ONLINE');
+  const both = [secondary, primary];
+
+  await t.test('one member supplies what another lacks', async () => {
+    await secondary.sql(FLUSH);
+    await purge(secondary, 1);
+    const found = await search({}, both, false);
+    assert.deepEqual([found.transactions, found.gaps], [whole.transactions, []]);
+  });
+
+  await t.test('the bucket supplies what all have purged, which is a gap without it', async () => {
+    await purge(primary, 2);
+    const joined = await search({}, both, true);
+    assert.deepEqual([joined.transactions, joined.notes], [whole.transactions, undefined]);
+    assert.equal(joined.covered.at(-1)?.source, 'bucket');
+    assert.deepEqual(
+      joined.gaps.filter(({ from }) => from),
+      [],
+    );
+    const purged = await search({}, both, false);
+    assert.equal(tablesIn(purged), 'ed');
+    assert.match(whysIn(purged), /no member has served older logs/);
+  });
+
+  await t.test('a lagging secondary hides nothing', async () => {
+    const blocker = await secondary.connect();
+    try {
+      await blocker.query('LOCK TABLES app.a READ');
+      await primary.sql('INSERT INTO app.a VALUES (2)');
+      assert.equal(tablesIn(await search({}, both, true)), 'aedcba');
+      assert.match(whysIn(await search({}, [secondary], true)), /no primary has answered/);
+    } finally {
+      await blocker.end();
+    }
+  });
+
+  await t.test('the bucket is read if no member answers', async () => {
+    const found = await search({}, [await machine.pod(2)], true);
+    assert.deepEqual(found.transactions, whole.transactions.slice(1));
+    assert.match(found.notes?.join() ?? '', /no member has answered/);
+    assert.equal(found.gaps[0]?.from, found.transactions[0]?.time);
+  });
+
+  await t.test('GTIDs are ambiguous if the bucket has another commit time for one of them', async () => {
+    const log = new BinlogCatalogue(store, CLUSTER);
+    const [timeline = ''] = await log.timelines(signal);
+    const newest = await log.newest(timeline, new Date(), signal);
+    assert.ok(newest?.end);
+    await log.complete({ ...newest, end: { ...newest.end, committedAt: newest.first } }, signal);
+    const found = await search({}, both, true);
+    assert.equal(tablesIn(found), 'aedcba');
+    assert.ok(found.transactions.every(({ isAmbiguous, isAbandoned }) => isAmbiguous && !isAbandoned));
+  });
+});
