@@ -63,7 +63,9 @@ export interface History {
   /** The periods that were read, newest first. `source` is `bucket` or the name of a member. */
   readonly covered: readonly { readonly source: string; readonly from: string; readonly to: string }[];
   readonly gaps: readonly HistoryGap[];
-  /** What else the user must know about the search, such as a source that failed. Each is worded like `why`. */
+  /**
+   * What else the user must know about the search, such as a source that failed. Each is worded like `why`.
+   */
   readonly notes?: readonly string[];
   /** True if the search has stopped at the limit, so that older transactions may match too. */
   readonly isTruncated: boolean;

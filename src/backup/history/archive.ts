@@ -57,8 +57,8 @@ export class Archive {
   }
 
   /**
-   * Goes forward from the upload time `from` until several segments in a row satisfy `isPast`, and returns the
-   * upload time of the last of them, or infinity. Both times are in milliseconds since 1970.
+   * Goes forward from the upload time `from` until several segments in a row satisfy `isPast`, and returns
+   * the upload time of the last of them, or infinity. Both times are in milliseconds since 1970.
    */
   async seek(timeline: string, from: number, isPast: (segment: Segment) => boolean): Promise<number> {
     let run = 0;
@@ -89,8 +89,8 @@ export class Archive {
   }
 
   /**
-   * Passes indexes through, and downloads the small segments that `isNeeded` accepts a few at a time. A search
-   * through thousands of them would otherwise spend its time waiting for the store.
+   * Passes indexes through, and downloads the small segments that `isNeeded` accepts a few at a time. A
+   * search through thousands of them would otherwise spend its time waiting for the store.
    */
   prefetching(indexes: AsyncIterable<Index>, isNeeded: (segment: Segment) => boolean): AsyncIterable<Index> {
     const { store, signal } = this.#job;

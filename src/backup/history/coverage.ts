@@ -122,8 +122,8 @@ export class Coverage {
   }
 
   /**
-   * Returns the end of a gap before the oldest part so far. That is the part's first commit, unless so early a
-   * time would hide the gap: a replayed transaction keeps its old commit time.
+   * Returns the end of a gap before the oldest part so far. That is the part's first commit, unless so early
+   * a time would hide the gap: a replayed transaction keeps its old commit time.
    */
   #endOfGap(from: number): number {
     const { first, begun } = this.#edge;

@@ -34,9 +34,9 @@ export class Findings {
   }
 
   /**
-   * Scans the transactions `wanted` of a part. For a part of an older chain, `present` has those that can be in
-   * the present data. Resolves with the commit time at which the limit was reached, if it was. Throws and keeps
-   * nothing if the part is damaged or incomplete, which may show only at its end.
+   * Scans the transactions `wanted` of a part. For a part of an older chain, `present` has those that can be
+   * in the present data. Resolves with the commit time at which the limit was reached, if it was. Throws and
+   * keeps nothing if the part is damaged or incomplete, which may show only at its end.
    */
   async scan(part: LogPart, wanted: GtidSet, present?: GtidSet): Promise<number | undefined> {
     const { since, until, limit } = this.#query;

@@ -89,7 +89,9 @@ export class Search {
     return { transactions, ...this.#coverage.result(), isTruncated };
   }
 
-  /** Resolves with true if nothing older is needed. What a member fails to serve is left to the next source. */
+  /**
+   * Resolves with true if nothing older is needed. What a member fails to serve is left to the next source.
+   */
   async #searchMember({ name, executed, purged, files }: MemberLog): Promise<boolean> {
     const { since, until } = this.#query;
     const wanted = intersection(subtract(executed, purged), this.#coverage.unread);
