@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { noCgroup } from '../mysqld/support/cgroup.ts';
 import { noFollower } from '../mysqld/support/follower.ts';
 import { noMysqld } from '../mysqld/support/installation.ts';
+import { noMysqlbinlog } from '../mysqld/support/mysqlbinlog.ts';
 import { noSite } from '../mysqld/support/site.ts';
 import { noTmpfs } from '../mysqld/support/small-volume.ts';
 import { requiresControlPlane } from '../support/control-plane.ts';
@@ -57,6 +58,12 @@ test('npm run bench:binlog writes without a failure', { skip: noMysqld || noTmpf
   );
   assert.equal(failed, 0);
   assert.ok(writtenMiB >= 1 && peakPercent[0] > 0);
+});
+
+test('npm run bench:history has speeds and peak memory', { skip: noMysqlbinlog }, async () => {
+  const { mixed, tiny, compressed, memory } = JSON.parse(await lastLineOf('bench:history', '--megabytes 1'));
+  for (const figure of [mixed.speedup, tiny.speedup, compressed.speedup, memory[1].peakMiB])
+    assert.ok(figure > 0);
 });
 
 test('npm run bench:tenants archives beside four stalled stores', { skip: noMysqld }, async () => {

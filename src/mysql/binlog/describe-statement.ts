@@ -33,5 +33,8 @@ export function describeStatement(statement: RawStatement, isTruncated: boolean)
   if (other) return [{ kind: 'other', verb: other }];
   const verb = cursor.take(...DDL_WITHOUT_NAMES);
   if (verb) return [{ kind: 'ddl', verb }];
-  return describeDml(cursor) ?? describeDdl(cursor) ?? [{ kind: 'other' }];
+  const writes = describeDml(cursor);
+  // Through a view, trigger or function, a write can change any other table, which its text does not show.
+  if (writes) return [...writes, { kind: 'other' }];
+  return describeDdl(cursor) ?? [{ kind: 'other' }];
 }

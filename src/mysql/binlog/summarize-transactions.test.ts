@@ -98,5 +98,5 @@ test('a transaction that is not wanted is not decoded', async () => {
 
 test('a statement of several megabytes is described by its beginning', async () => {
   const file = fileOf(queryOf(`INSERT INTO t VALUES ('${"\\'".repeat(2_000_000)}')`));
-  assert.deepEqual(await changesIn(file), ['insert INSERT app.t,update INSERT app.t']);
+  assert.deepEqual(await changesIn(file), ['insert INSERT app.t,update INSERT app.t,other']);
 });

@@ -1,7 +1,12 @@
 /** Compares our reading of a group's binary logs with mysqlbinlog's, for a seeded workload and a failover. */
 import assert from 'node:assert/strict';
 import { createReadStream } from 'node:fs';
+import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import { microTimestamp } from '../../../src/api/timestamp.ts';
+import { searchHistory } from '../../../src/backup/history/command.ts';
+import { parseQuery } from '../../../src/backup/history/query.ts';
+import { readSettings } from '../../../src/backup/job/settings.ts';
 import { eventually } from '../../support/eventually.ts';
 import { Random, SEED } from '../../support/random.ts';
 import { changeText, summariesOf } from '../../support/summaries.ts';
@@ -101,5 +106,27 @@ describe('the history of a group', { skip: noMysqlbinlog || without('compressed 
       writes.some(({ source }) => source.endsWith(':batch')),
       atLeast('8.3.0'),
     );
+  });
+
+  test('a search of the members lists what mysqlbinlog prints, newest first', async () => {
+    const [primary] = survivors;
+    const settings = readSettings({
+      CLUSTER_NAMESPACE: 'shop',
+      CLUSTER_NAME: 'db',
+      DONORS: survivors.map(({ port }) => `127.0.0.1:${port}`).join(),
+      CREDENTIALS: join(primary.folder, 'credentials'),
+      TRUST: join(primary.folder, 'tls'),
+    });
+    const job = { settings, store: undefined, clock: () => new Date(), say: () => undefined, signal };
+    const { transactions, gaps } = await searchHistory(parseQuery('{"limit":1000}'), job);
+    const printed = await printedTransactions(await binlogFilesOf(primary));
+    assert.deepEqual(
+      transactions.map(({ gtid, time, changes }) => [gtid, time, changes.map(changeText)]),
+      printed
+        .filter(({ changes }) => changes.length > 0)
+        .map(({ gtid, committedAt, changes }) => [gtid, microTimestamp(committedAt), changes])
+        .reverse(),
+    );
+    assert.deepEqual(gaps, []);
   });
 });

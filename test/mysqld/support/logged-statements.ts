@@ -86,15 +86,20 @@ export const ROWS: readonly Case[] = [
 ];
 
 export const STATEMENT_FORMAT: readonly Case[] = [
-  [`SET @v = '${SECRET}'; INSERT IGNORE t VALUES (1, @v), (2, RAND())`, 'insert INSERT a.t'],
-  ["INSERT INTO u SELECT * FROM t ON DUPLICATE KEY UPDATE v = ''", 'insert INSERT a.u', 'update INSERT a.u'],
-  ['REPLACE t SET id = 1', 'insert REPLACE a.t', 'update REPLACE a.t', 'delete REPLACE a.t'],
-  ["WITH c AS (SELECT 1 FROM u FOR UPDATE) UPDATE t AS x SET v = 'a', id = id", 'update UPDATE a.t'],
-  ["UPDATE t JOIN u USING (id) SET u.v = 'b'", 'update UPDATE'],
-  ['DELETE t FROM u AS t WHERE id = 1', 'delete DELETE'],
-  ['DELETE FROM t USING u AS t', 'delete DELETE'],
-  ['DELETE QUICK FROM a.t', 'delete DELETE a.t'],
-  [`LOAD DATA LOCAL INFILE '${SECRET}' INTO TABLE u`, 'insert LOAD DATA a.u'],
+  [`SET @v = '${SECRET}'; INSERT IGNORE t VALUES (1, @v), (2, RAND())`, 'insert INSERT a.t', 'other'],
+  [
+    "INSERT INTO u SELECT * FROM t ON DUPLICATE KEY UPDATE v = ''",
+    'insert INSERT a.u',
+    'update INSERT a.u',
+    'other',
+  ],
+  ['REPLACE t SET id = 1', 'insert REPLACE a.t', 'update REPLACE a.t', 'delete REPLACE a.t', 'other'],
+  ["WITH c AS (SELECT 1 FROM u FOR UPDATE) UPDATE t AS x SET v = 'a', id = id", 'update UPDATE a.t', 'other'],
+  ["UPDATE t JOIN u USING (id) SET u.v = 'b'", 'update UPDATE', 'other'],
+  ['DELETE t FROM u AS t WHERE id = 1', 'delete DELETE', 'other'],
+  ['DELETE FROM t USING u AS t', 'delete DELETE', 'other'],
+  ['DELETE QUICK FROM a.t', 'delete DELETE a.t', 'other'],
+  [`LOAD DATA LOCAL INFILE '${SECRET}' INTO TABLE u`, 'insert LOAD DATA a.u', 'other'],
   ['CREATE TABLE c (PRIMARY KEY (id)) SELECT * FROM u', 'ddl CREATE TABLE a.c', 'insert CREATE TABLE a.c'],
 ];
 
@@ -140,5 +145,6 @@ export const namedCases = (name: string): readonly Case[] => [
   [
     `DROP TABLE m; SET binlog_format = STATEMENT; LOAD DATA LOCAL INFILE 'f' INTO TABLE ${name}`,
     `insert LOAD DATA a.${name}`,
+    'other',
   ],
 ];

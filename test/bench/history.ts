@@ -1,0 +1,119 @@
+/** `npm run bench:history`: the speed of a search in the binary log against mysqlbinlog, and its memory. */
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { createReadStream, statSync } from 'node:fs';
+import { promisify } from 'node:util';
+import { summarizeTransactions } from '../../src/mysql/binlog/summarize-transactions.ts';
+import { Misused, runScriptCli, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
+import { Machine } from '../mysqld/support/group.ts';
+import { INSTALLED, MYSQLBINLOG } from '../mysqld/support/installation.ts';
+import { binlogFilesOf, noMysqlbinlog } from '../mysqld/support/mysqlbinlog.ts';
+import type { Pod } from '../mysqld/support/pod.ts';
+import { searchMemory } from './history-memory.ts';
+
+const HELP = `npm run bench:history -- [options]
+
+A real server writes three logs, which our scan and mysqlbinlog then read. "speedup" is mysqlbinlog's time divided by ours.
+mysqlbinlog runs with its defaults, and writes to /dev/null. "speedupWithoutRows" is against --base64-output=DECODE-ROWS, which prints no rows.
+  mixed        19 of 20 transactions update one small row, and the other updates 100 rows of 1 kB
+  tiny         only the small transactions, a fiftieth of the size, read ten times
+  compressed   the same with binlog_transaction_compression
+Then "backup history" searches a bucket that repeats the mixed log, at that size and at ten times that size. This needs Linux.
+
+  --megabytes N   the size of the mixed log (1000)
+  --help          this text`;
+
+const OPTIONS = { megabytes: { type: 'string', default: '1000' } } as const;
+
+const SETUP = [
+  'SET GLOBAL read_only = OFF, GLOBAL sync_binlog = 0, GLOBAL innodb_flush_log_at_trx_commit = 0',
+  // A file then has the size of a full segment in the archive.
+  'SET GLOBAL max_binlog_size = 134217728',
+  'CREATE DATABASE app',
+  'CREATE TABLE app.small (id INT PRIMARY KEY, n INT)',
+  'CREATE TABLE app.wide (id INT PRIMARY KEY, n INT, v VARCHAR(1000))',
+  'INSERT INTO app.small VALUES (1, 0)',
+  ...Array.from({ length: 100 }, (_, id) => `INSERT INTO app.wide VALUES (${id}, 0, HEX(RANDOM_BYTES(500)))`),
+  `CREATE PROCEDURE app.work(remaining INT, is_mixed BOOL) WHILE remaining > 0 DO
+    IF is_mixed AND remaining % 20 = 0 THEN UPDATE app.wide SET n = n + 1; ELSE UPDATE app.small SET n = n + 1 WHERE id = 1; END IF;
+    SET remaining = remaining - 1;
+  END WHILE`,
+];
+
+const sizeOf = (files: readonly string[]): number =>
+  files.reduce((sum, file) => sum + statSync(file).size, 0);
+const rounded = (value: number): number => Number(value.toPrecision(3));
+
+/** Repeats the statements until they have logged `bytes`, and resolves with the files that hold them. */
+async function writeLog(pod: Pod, bytes: number, ...statements: string[]): Promise<string[]> {
+  await pod.sql('FLUSH BINARY LOGS');
+  const first = (await binlogFilesOf(pod)).length - 1;
+  let files: string[] = [];
+  while (sizeOf(files) < bytes) {
+    await pod.sql(...statements);
+    files = (await binlogFilesOf(pod)).slice(first);
+  }
+  return files;
+}
+
+async function secondsOf(work: () => Promise<unknown>): Promise<number> {
+  const began = performance.now();
+  await work();
+  return (performance.now() - began) / 1_000;
+}
+
+async function compare(files: readonly string[]) {
+  const theirs = (...options: string[]) =>
+    secondsOf(() =>
+      promisify(execFile)(MYSQLBINLOG ?? assert.fail(), [
+        '--no-defaults',
+        '--result-file=/dev/null',
+        ...options,
+        ...files,
+      ]),
+    );
+  let transactions = 0;
+  const seconds = await secondsOf(async () => {
+    for (const file of files)
+      await summarizeTransactions(createReadStream(file, { highWaterMark: 256 * 1024 }), ({ changes }) => {
+        assert.equal(changes.length, 1);
+        transactions += 1;
+      });
+  });
+  return {
+    megabytes: rounded(sizeOf(files) / 1e6),
+    transactions,
+    seconds: rounded(seconds),
+    speedup: rounded((await theirs()) / seconds),
+    speedupWithoutRows: rounded((await theirs('--base64-output=DECODE-ROWS')) / seconds),
+  };
+}
+
+async function main(values: Values<typeof OPTIONS>): Promise<void> {
+  const bytes = wholeNumber('megabytes', values.megabytes) * 1e6;
+  if (noMysqlbinlog) throw new Misused(noMysqlbinlog);
+  await using machine = await Machine.create();
+  const pod = await machine.started(0);
+  await pod.sql(...SETUP);
+  const mixed = await writeLog(pod, bytes, 'CALL app.work(1000, TRUE)');
+  const tiny = await writeLog(pod, bytes / 50, 'CALL app.work(1000, FALSE)');
+  const compressed = await writeLog(
+    pod,
+    bytes / 50,
+    'SET binlog_transaction_compression = ON',
+    'CALL app.work(1000, FALSE)',
+  );
+  await pod.stop();
+  const tenTimes = (files: readonly string[]) => Array.from({ length: 10 }, () => files).flat();
+  console.log(
+    JSON.stringify({
+      version: INSTALLED?.version,
+      mixed: await compare(mixed),
+      tiny: await compare(tenTimes(tiny)),
+      compressed: await compare(tenTimes(compressed)),
+      memory: await searchMemory(mixed[0] ?? assert.fail(), [bytes, 10 * bytes]),
+    }),
+  );
+}
+
+await runScriptCli({ help: HELP, options: OPTIONS, main });
