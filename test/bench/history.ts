@@ -1,7 +1,8 @@
 /** `npm run bench:history`: the speed of a search in the binary log against mysqlbinlog, and its memory. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { createReadStream, statSync } from 'node:fs';
+import { readSync, statSync } from 'node:fs';
+import { open } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { summarizeTransactions } from '../../src/mysql/binlog/summarize-transactions.ts';
 import { Misused, runScriptCli, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
@@ -56,6 +57,14 @@ async function writeLog(pod: Pod, bytes: number, ...statements: string[]): Promi
   return files;
 }
 
+/** Reads a file as mysqlbinlog does: with blocking reads into one buffer. */
+async function* chunksOf(file: string): AsyncGenerator<Buffer> {
+  await using handle = await open(file);
+  const buffer = Buffer.alloc(256 * 1024);
+  for (let bytes = readSync(handle.fd, buffer); bytes > 0; bytes = readSync(handle.fd, buffer))
+    yield buffer.subarray(0, bytes);
+}
+
 async function secondsOf(work: () => Promise<unknown>): Promise<number> {
   const began = performance.now();
   await work();
@@ -75,7 +84,7 @@ async function compare(files: readonly string[]) {
   let transactions = 0;
   const seconds = await secondsOf(async () => {
     for (const file of files)
-      await summarizeTransactions(createReadStream(file, { highWaterMark: 256 * 1024 }), ({ changes }) => {
+      await summarizeTransactions(chunksOf(file), ({ changes }) => {
         assert.equal(changes.length, 1);
         transactions += 1;
       });

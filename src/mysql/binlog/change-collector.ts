@@ -1,7 +1,7 @@
 /** Collects the changes of one transaction at a time from its events, without decoding any row. */
 import type { Change, ChangeKind } from '../../api/history.ts';
 import { describeStatement } from './describe-statement.ts';
-import { HEADER, STATEMENT_EVENTS, TYPE_AT } from './event-format.ts';
+import { HEADER, hasBytesAt, STATEMENT_EVENTS, TYPE_AT } from './event-format.ts';
 import type { EventReader } from './event-splitter.ts';
 import { rawStatementIn, statementAt } from './query-event.ts';
 
@@ -29,17 +29,21 @@ const MAX_STATEMENT_BYTES = 1024 * 1024;
 const HEAD_BYTES = 1024;
 const TABLE_ID_BYTES = 6;
 const DATABASE_LENGTH_AT = HEADER + 8;
-const BEGIN = 'BEGIN';
+const BEGIN = Buffer.from('BEGIN');
+const MAX_CACHED_TABLES = 10_000;
 
 interface MappedTable {
   readonly database: string;
   readonly table: string;
-  /** The kind of the last row event, which saves a lookup for the many that follow it in a bulk change. */
-  lastKind?: ChangeKind;
+  /** Both names as the table map has them. An ID can stand for another table after a restart. */
+  readonly names: Buffer;
+  /** The results of `keyOf` for this table, which would be costly to build for every row event. */
+  readonly keys: Partial<Record<ChangeKind, string>>;
 }
 
 export class ChangeCollector implements EventReader {
-  #tables = new Map<number, MappedTable>();
+  /** The tables by their IDs. They outlast a transaction, so that their names are decoded only once. */
+  readonly #tables = new Map<number, MappedTable>();
   #changes = new Map<string, Change>();
   #isOpen = true;
 
@@ -51,7 +55,7 @@ export class ChangeCollector implements EventReader {
   /** Returns the distinct changes in the order of their first events, and begins the next transaction. */
   take(): Change[] {
     const changes = [...this.#changes.values()];
-    this.#tables = new Map();
+    if (this.#tables.size > MAX_CACHED_TABLES) this.#tables.clear();
     this.#changes = new Map();
     this.#isOpen = true;
     return changes;
@@ -80,26 +84,37 @@ export class ChangeCollector implements EventReader {
   }
 
   #onTableMap(head: Buffer): void {
+    const id = head.readUIntLE(HEADER, TABLE_ID_BYTES);
+    const known = this.#tables.get(id);
+    if (known && hasBytesAt(head, DATABASE_LENGTH_AT, known.names)) return;
     const databaseEnd = DATABASE_LENGTH_AT + 1 + head.readUInt8(DATABASE_LENGTH_AT);
-    this.#tables.set(head.readUIntLE(HEADER, TABLE_ID_BYTES), {
+    const tableEnd = databaseEnd + 2 + head.readUInt8(databaseEnd + 1);
+    // Do not allocate from Node's pool, of which each cached table could keep a whole block alive.
+    const names = Buffer.alloc(tableEnd - DATABASE_LENGTH_AT);
+    head.copy(names, 0, DATABASE_LENGTH_AT);
+    this.#tables.set(id, {
       database: head.toString('utf8', DATABASE_LENGTH_AT + 1, databaseEnd),
-      table: head.toString('utf8', databaseEnd + 2, databaseEnd + 2 + head.readUInt8(databaseEnd + 1)),
+      table: head.toString('utf8', databaseEnd + 2, tableEnd),
+      names,
+      keys: {},
     });
   }
 
   #onRows(head: Buffer, kind: ChangeKind): void {
     const mapped = this.#tables.get(head.readUIntLE(HEADER, TABLE_ID_BYTES));
-    if (!mapped) this.#add({ kind });
-    else if (mapped.lastKind !== kind) {
-      mapped.lastKind = kind;
-      this.#add({ kind, database: mapped.database, table: mapped.table });
+    if (!mapped) {
+      this.#add({ kind });
+      return;
     }
+    const change = { kind, database: mapped.database, table: mapped.table };
+    mapped.keys[kind] ??= keyOf(change);
+    this.#changes.set(mapped.keys[kind], change);
   }
 
   #onStatement(head: Buffer, isWhole: boolean): void {
     const at = statementAt(head);
     // Nearly all query events are a BEGIN, so skip parsing for those.
-    this.#isOpen = head.length === at + BEGIN.length && head.toString('latin1', at) === BEGIN;
+    this.#isOpen = head.length === at + BEGIN.length && hasBytesAt(head, at, BEGIN);
     if (this.#isOpen) return;
     const statement = rawStatementIn(head.subarray(0, MAX_STATEMENT_BYTES));
     const isTruncated = !isWhole || head.length > MAX_STATEMENT_BYTES;
@@ -112,10 +127,12 @@ export class ChangeCollector implements EventReader {
   }
 
   #add(change: Change): void {
-    const { kind, verb = '', database = '', table = '', object = '' } = change;
-    this.#changes.set(`${kind}${verb}\0${database}\0${table}\0${object}`, change);
+    this.#changes.set(keyOf(change), change);
   }
 }
+
+const keyOf = ({ kind, verb, database, table, object }: Change): string =>
+  [kind, verb, database, table, object].join('\0');
 
 const isStatement = (type: number): boolean =>
   type === STATEMENT_EVENTS.query || type === STATEMENT_EVENTS.loadData;

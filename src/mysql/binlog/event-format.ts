@@ -45,6 +45,12 @@ export const isTransaction = (event: Buffer): boolean =>
 export const versionIn = (event: Buffer): string =>
   event.toString('latin1', HEADER + 2, HEADER + 52).replace(/\0+$/, '');
 
+/** True if `event` has `bytes` at the offset `at`. For a few bytes, this is faster than `Buffer.compare`. */
+export function hasBytesAt(event: Buffer, at: number, bytes: Buffer): boolean {
+  for (let index = 0; index < bytes.length; index += 1) if (event[at + index] !== bytes[index]) return false;
+  return true;
+}
+
 const VIEW_CHANGE = 37;
 
 /**

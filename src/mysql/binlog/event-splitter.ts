@@ -40,8 +40,18 @@ export class EventSplitter {
   }
 
   write(chunk: Buffer): void {
-    const data = this.#held.length > 0 ? Buffer.concat([this.#held, chunk]) : chunk;
     let at = 0;
+    // Complete the held bytes with no more than they lack, so that the rest of the chunk is not copied.
+    while (this.#held.length > 0 && at < chunk.length) {
+      const lacking = chunk.subarray(at, at + this.#bytesForStep() - this.#held.length);
+      at += lacking.length;
+      this.#read(Buffer.concat([this.#held, lacking]), 0);
+    }
+    if (at < chunk.length) this.#read(chunk, at);
+  }
+
+  #read(data: Buffer, from: number): void {
+    let at = from;
     while (data.length - at >= this.#bytesForStep()) at += this.#takeStep(data, at);
     // Copy the remainder, because the caller may reuse its buffer.
     this.#held = at < data.length ? Buffer.from(data.subarray(at)) : NOTHING;

@@ -1,5 +1,5 @@
 /** Parses the GTID event that starts a transaction, for its GTID, commit time, origin server and length. */
-import { BOUNDARY_EVENTS, HEADER, SERVER_ID_AT, typeOf } from './event-format.ts';
+import { BOUNDARY_EVENTS, HEADER, hasBytesAt, SERVER_ID_AT, typeOf } from './event-format.ts';
 
 export interface Transaction {
   /** The part of the GTID before the transaction number: `uuid` or `uuid:tag`. */
@@ -46,13 +46,24 @@ const TIME_AT = HEADER + 42;
 const TIME_BYTES = 7;
 
 const plain = (event: Buffer): Fields => ({
-  source: uuidFrom(event.toString('hex', UUID_AT, UUID_AT + 16)),
+  source: plainUuid(event),
   number: event.readUInt32LE(NUMBER_AT) + event.readUInt32LE(NUMBER_AT + 4) * 2 ** 32,
   // MySQL 5.7 records no commit time, so fall back to the second in which the transaction began.
   committedAt: timeIn(event) || event.readUInt32LE(0) * 1_000_000,
   length: plainLength(event),
   flags: event.readUInt8(HEADER),
 });
+
+/** The UUID that was formatted last. Nearly all transactions of a log have the same one. */
+let lastUuid: { readonly bytes: Buffer; readonly text: string } | undefined;
+
+function plainUuid(event: Buffer): string {
+  if (!lastUuid || !hasBytesAt(event, UUID_AT, lastUuid.bytes)) {
+    const bytes = Buffer.from(event.subarray(UUID_AT, UUID_AT + 16));
+    lastUuid = { bytes, text: uuidFrom(bytes.toString('hex')) };
+  }
+  return lastUuid.text;
+}
 
 /** Returns the original commit time of an untagged GTID event in microseconds, or 0 if it has none. */
 function timeIn(event: Buffer): number {

@@ -11,10 +11,10 @@ import { PAYLOAD_EVENT } from './payload-event.ts';
 import { summarizeTransactions } from './summarize-transactions.ts';
 
 /** The events of an insert into `a.t`: BEGIN, Rows_query, two table maps, the rows, and the commit. */
-const insertOf = (bytes: number): Buffer[] => [
+const insertOf = (bytes: number, table = 't'): Buffer[] => [
   queryOf('BEGIN'),
   eventOf(29, Buffer.from("\0INSERT INTO t VALUES ('secret')")),
-  eventOf(19, Buffer.from('\x01\0\0\0\0\0\0\0\x01a\0\x01t\0')),
+  eventOf(19, Buffer.from(`\x01\0\0\0\0\0\0\0\x01a\0\x01${table}\0`)),
   eventOf(19, Buffer.from('\x02\0\0\0\0\0\0\0\x01a\0\x01u\0')),
   eventOf(30, Buffer.concat([Buffer.from('\x01\0\0\0\0\0'), Buffer.alloc(bytes, 'secret')])),
   eventOf(16, Buffer.alloc(8)),
@@ -52,6 +52,11 @@ test('the summaries are the same for chunks of any size', async () => {
     );
     assert.deepEqual(await changesIn(...chunks), CHANGES);
   }
+});
+
+test('a table ID that is used again stands for its new table', async () => {
+  const file = fileOf(...['t', 'v'].map((table) => Buffer.concat(insertOf(6, table))));
+  assert.deepEqual(await changesIn(file), ['insert a.t', 'insert a.v']);
 });
 
 test('a file that ends anywhere but between transactions is refused', async () => {
