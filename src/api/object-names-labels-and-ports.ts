@@ -72,7 +72,7 @@ export const LABEL = {
    * Services select by it.
    */
   jobOf: 'mysql.example.com/job-of',
-  /** On the pods of Jobs: the kind of Job, which is `backup`, `verify` or `restore`. */
+  /** On the pods of Jobs: the kind of Job, which is `backup`, `verify`, `restore` or `history`. */
   job: 'mysql.example.com/job',
   /**
    * `true` on the doorbell pod, the proxy that holds connections while a sleeping Mysql wakes. This label

@@ -131,3 +131,7 @@ function without(from: readonly Interval[], cut: readonly Interval[]): Interval[
   }
   return rest;
 }
+
+/** True if the text names exactly one transaction, in lower case as MySQL prints it. */
+export const isSingleGtid = (text: string): boolean =>
+  /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(:[a-z_][a-z0-9_]{0,31})?:[1-9]\d*$/.test(text);

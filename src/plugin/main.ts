@@ -19,16 +19,40 @@ Options:
   --keep-definers        with import: keep each DEFINER that exists here, even root
   --split-transactions   with import: commit large transactions in parts, also in tables that hold rows
   --writers-stopped N    with promote, if the source cannot be made read-only: proceed after N seconds without a write
-  -o json                with status, backups, checksum and check NAME: print JSON
+  --before GTID          with restore, instead of --at: stop just before this transaction
+  -f, --filename FILE    with history and restore: the manifest of NAME, if that Mysql is deleted
+  -o json                with status, backups, history, checksum and check NAME: print JSON
   --version              print the version of this plugin
   --help                 this text
+
+Options of history:
+  --since DURATION       only transactions newer than this, such as 90s, 1h30m or 2d
+  --until DURATION       only transactions older than this
+  --since-time TIME      like --since, with a time such as 2026-12-17T14:00:00Z
+  --until-time TIME      like --until, with a time
+  --database DB          only changes in this database
+  --table NAME           only changes of this table, named without its database; can be repeated
+  --kind KIND            only insert, update, delete or ddl; can be repeated
+  --min-size SIZE        only transactions that take this much of the log, such as 500k or 1Mi
+  --limit N              list at most N transactions (50; up to 10000)
+  --image IMAGE          the operator's image, if the plugin cannot find it
 
 The plugin runs kubectl with your credentials. Each verb needs these RBAC permissions:
 ${table(Object.entries(SUBCOMMANDS).map(([name, { needs }]) => [`  ${name}`, needs]))}`;
 
-/** The flags that only one subcommand takes. */
+/** The flags that only some subcommands take, each followed by those subcommands. */
 const FLAG_OWNERS = [
-  ['table', 'export'],
+  ['table', 'export', 'history'],
+  ['filename', 'history', 'restore'],
+  ['before', 'restore'],
+  ['since', 'history'],
+  ['since-time', 'history'],
+  ['until', 'history'],
+  ['until-time', 'history'],
+  ['kind', 'history'],
+  ['min-size', 'history'],
+  ['limit', 'history'],
+  ['image', 'history'],
   ['keep-definers', 'import'],
   ['split-transactions', 'import'],
   ['accept', 'promote'],
@@ -56,8 +80,9 @@ async function main(args: readonly string[]): Promise<number> {
     throw new CommandError('--database takes one name');
   if (values.database && !verb.usage.includes('--database'))
     throw new CommandError(`${name} takes no --database`);
-  for (const [flag, owner] of FLAG_OWNERS)
-    if (values[flag] !== undefined && name !== owner) throw new CommandError(`${name} takes no --${flag}`);
+  for (const [flag, ...owners] of FLAG_OWNERS)
+    if (values[flag] !== undefined && !owners.some((owner) => owner === name))
+      throw new CommandError(`${name} takes no --${flag}`);
   const { namespace, context, kubeconfig } = values;
   return verb.run({
     kubectl: new Kubectl({ namespace, context, kubeconfig }),
@@ -67,6 +92,10 @@ async function main(args: readonly string[]): Promise<number> {
     allNamespaces: values['all-namespaces'] ?? false,
     read: values.read ?? false,
     at: values.at,
+    before: values.before,
+    manifest: values.filename,
+    image: values.image,
+    filters: values,
     database: values.database?.[0],
     keepsDefiners: values['keep-definers'] ?? false,
     splitsTransactions: values['split-transactions'] ?? false,
@@ -88,6 +117,16 @@ function parse(args: readonly string[]) {
         output: { type: 'string', short: 'o' },
         read: { type: 'boolean' },
         at: { type: 'string' },
+        before: { type: 'string' },
+        filename: { type: 'string', short: 'f' },
+        since: { type: 'string' },
+        'since-time': { type: 'string' },
+        until: { type: 'string' },
+        'until-time': { type: 'string' },
+        kind: { type: 'string', multiple: true },
+        'min-size': { type: 'string' },
+        limit: { type: 'string' },
+        image: { type: 'string' },
         database: { type: 'string', multiple: true },
         table: { type: 'string', multiple: true },
         'keep-definers': { type: 'boolean' },

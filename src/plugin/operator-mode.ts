@@ -2,14 +2,16 @@
  * Finds out whether the operator is installed with or without Knative, and whether its workloads are ready.
  * Only the operator's own objects tell the mode, because a cluster may have Knative for other purposes.
  */
+import type { PodTemplateSpec } from 'kubernetes-types/core/v1.d.ts';
 import { CommandError, type Kubectl, lacksKind } from './client/kubectl.ts';
 
 export const OPERATOR_NAMESPACE = 'mysql-operator';
 
 export type Mode = 'with Knative' | 'without Knative';
 
-/** The fields of a Deployment or a Knative object that tell whether it is ready. */
+/** The fields of a Deployment or a Knative object that tell what it runs and whether it is ready. */
 interface WorkloadObject {
+  readonly spec?: { readonly template?: PodTemplateSpec };
   readonly status?: {
     readonly readyReplicas?: number;
     readonly conditions?: readonly {

@@ -6,6 +6,9 @@ import { CommandError, Forbidden, Missing } from './client/kubectl.ts';
 /** The pause between two polls. */
 const POLL_INTERVAL_MS = 1_000;
 
+/** How long to wait for a backup or a restore. It equals the deadline of the Job. */
+export const JOB_DEADLINE_SECONDS = 24 * 3_600;
+
 interface Wait<Live, Done> {
   readonly read: () => Promise<Live>;
   readonly seconds: number;
@@ -13,6 +16,8 @@ interface Wait<Live, Done> {
   readonly isDone: (live: Live) => Done | undefined;
   /** Returns a progress message, which is printed whenever it changes. */
   readonly progress?: (live: Live) => string;
+  /** Ends the wait before the next poll. */
+  readonly signal?: AbortSignal;
 }
 
 export const stateMessageOf = ({ status }: Mysql): string => conditionOf(status, 'Ready')?.message ?? '';
@@ -26,6 +31,7 @@ export async function waitFor<Live, Done>({
   seconds,
   isDone,
   progress,
+  signal,
 }: Wait<Live, Done>): Promise<Done> {
   let lastMessage = '';
   const printIfChanged = (message: string): void => {
@@ -35,9 +41,10 @@ export async function waitFor<Live, Done>({
   for (
     const end = performance.now() + seconds * 1_000;
     performance.now() < end;
-    await pause(POLL_INTERVAL_MS)
+    await pause(POLL_INTERVAL_MS, undefined, { signal })
   ) {
     const live = await read().catch((error: unknown) => {
+      signal?.throwIfAborted();
       // Keep polling through a temporary API error, because the operation in the cluster continues too.
       if (!(error instanceof CommandError) || error instanceof Forbidden || error instanceof Missing)
         throw error;

@@ -3,50 +3,33 @@
  */
 
 import type { Job } from 'kubernetes-types/batch/v1.d.ts';
-import type { Event } from 'kubernetes-types/core/v1.d.ts';
 import { conditionOf, isArchived, type Mysql } from '../api/mysql.ts';
-import { backupName, LABEL, parsePodName, podName } from '../api/object-names-labels-and-ports.ts';
+import { backupName, parsePodName, podName } from '../api/object-names-labels-and-ports.ts';
 import type { QueryLog } from '../mysql/config/query-log-limits.ts';
 import { check } from './check-operator.ts';
 import { CommandError, type Kubectl, Missing } from './client/kubectl.ts';
 import { CLIENT_WRAPPER } from './client/sql-session.ts';
 import { compareMembers, describeComparison } from './compare-member-checksums.ts';
-import { copyResources } from './copy-resources.ts';
 import { exportDump } from './dump/export/export.ts';
 import { importDump } from './dump/import/import.ts';
+import { history } from './history/history.ts';
+import { type Invocation, printResult, refuseExtraArguments, required } from './invocation.ts';
 import { databasesOf } from './list-mysql-databases.ts';
-import { stateMessageOf, waitFor } from './poll-until-done.ts';
+import { JOB_DEADLINE_SECONDS, stateMessageOf, waitFor } from './poll-until-done.ts';
 import { printQueryLog } from './print-query-log.ts';
 import { productionFacts } from './production-check-inputs.ts';
 import { describeFindings } from './production-check-output.ts';
 import { exitStatusOf, runProductionChecks } from './production-checks.ts';
-import { type PromoteOptions, promote } from './promote.ts';
+import { promote } from './promote.ts';
 import { rebuildFullText } from './rebuild-full-text.ts';
+import { restore } from './restore.ts';
 import { details, eventsOf, overview, summaryOf } from './status.ts';
 import { databaseSummary } from './status-databases.ts';
 import { readPoolerUsage } from './status-pooler.ts';
 import { suggestNextCommand } from './suggest-next-command.ts';
 import { archive, collectSupportReport } from './support-report.ts';
 import { paintFor, table } from './terminal-format.ts';
-import { waitForArchive } from './wait-for-archive.ts';
 import { ensureAwake } from './wake.ts';
-
-export interface Invocation {
-  readonly kubectl: Kubectl;
-  readonly args: readonly string[];
-  /** The arguments after `--`. */
-  readonly rest: readonly string[];
-  readonly json: boolean;
-  readonly allNamespaces: boolean;
-  readonly read: boolean;
-  /** The target time of a point-in-time restore (--at). */
-  readonly at: string | undefined;
-  readonly database: string | undefined;
-  readonly keepsDefiners: boolean;
-  readonly splitsTransactions: boolean;
-  readonly tables: readonly string[];
-  readonly promotion: PromoteOptions;
-}
 
 export interface Subcommand {
   readonly usage: string;
@@ -55,19 +38,6 @@ export interface Subcommand {
   readonly needs: string;
   readonly run: (order: Invocation) => Promise<number>;
 }
-
-/** How long to wait for a backup or a restore. It equals the deadline of the Job. */
-const JOB_DEADLINE_SECONDS = 24 * 3_600;
-
-const printResult = (text: string): number => {
-  console.log(text);
-  return 0;
-};
-
-const required = (value: string | undefined, what: string): string => {
-  if (!value) throw new CommandError(`${what} is missing: kubectl mysql --help shows how`);
-  return value;
-};
 
 async function status({ kubectl, args: [name], json, allNamespaces }: Invocation): Promise<number> {
   const paint = paintFor(process.stdout.isTTY ?? false);
@@ -179,85 +149,6 @@ async function backups({ kubectl, args, json }: Invocation): Promise<number> {
       ),
     ].join('\n'),
   );
-}
-
-/**
- * The reasons of the Degraded condition with which a restore cannot finish until the user acts. FullOutage is
- * not one, because an unresponsive member may still come up.
- */
-const STUCK: ReadonlySet<string> = new Set(['Restoring', 'Invalid', 'NameConflict', 'Refused']);
-
-async function restore({ kubectl, args: [name = '', copy = ''], at }: Invocation): Promise<number> {
-  if (!name || !copy)
-    throw new CommandError(
-      'name the Mysql to restore and the new Mysql, as in kubectl mysql restore shop shop-restored',
-    );
-  const source = await kubectl.json<Mysql>('get', 'mysql', name);
-  const { metadata, spec } = source;
-  if (!spec.backup)
-    throw new CommandError(`${name} has no spec.backup, so the location of its backups is unknown`);
-  const { store, encryptionSecret } = spec.backup;
-  const { image, config, podTemplate, networkPolicy } = spec;
-  const resources = copyResources(spec.resources);
-  const jobPodTemplate = spec.jobPodTemplate && {
-    ...spec.jobPodTemplate,
-    resources: copyResources(spec.jobPodTemplate.resources),
-  };
-  // If the original's volumes expand automatically, give the restored Mysql their current size. Drop maxSize,
-  // because the storage provider may have rounded the current size up beyond that maximum.
-  const grown = spec.storage?.maxSize && source.status?.storage?.size;
-  const storage = grown ? { ...spec.storage, size: grown, maxSize: undefined } : spec.storage;
-  const manifest = {
-    apiVersion: 'example.com/v1alpha1',
-    kind: 'Mysql',
-    metadata: { name: copy, namespace: metadata.namespace },
-    spec: {
-      size: 1,
-      ...{ image, storage, config, resources, podTemplate, jobPodTemplate, networkPolicy },
-      restore: { name, store, encryptionSecret, ...(at && { targetTime: at }) },
-    },
-  };
-  const create = (...options: readonly string[]) =>
-    kubectl.text(['create', '-f', '-', ...options], { input: JSON.stringify(manifest) });
-  // Do a dry run first, so that a name conflict is reported before the wait for the binary log archive.
-  await create('--dry-run=server');
-  await waitForArchive(kubectl, source, at);
-  const uid = await create('-o', 'jsonpath={.metadata.uid}');
-  await waitFor({
-    read: () => kubectl.json<Mysql>('get', 'mysql', copy),
-    seconds: JOB_DEADLINE_SECONDS,
-    isDone: ({ status: live }) => {
-      const degraded = conditionOf(live, 'Degraded');
-      if (degraded?.status === 'True' && STUCK.has(degraded.reason))
-        throw new CommandError(
-          [
-            degraded.message,
-            `To try again, use another name. Or remove ${copy} and its volume claims, which loses all that they hold:`,
-            `  ${kubectl.typed(`kubectl delete mysql ${copy}`)}`,
-            `  ${kubectl.typed(`kubectl delete pvc -l ${LABEL.cluster}=${copy}`)}`,
-          ].join('\n'),
-        );
-      return conditionOf(live, 'Ready')?.status === 'True' || undefined;
-    },
-    progress: stateMessageOf,
-  });
-  const events = await kubectl
-    .list<Event>('events', `--field-selector=involvedObject.uid=${uid},reason=Restored`)
-    .catch((error: unknown) => {
-      if (error instanceof CommandError) return [];
-      throw error;
-    });
-  if (events.length > 0) console.error(events.at(-1)?.message);
-  return printResult(`${copy} has the data. Look at them: ${kubectl.typed(`kubectl mysql connect ${copy}`)}`);
-}
-
-/**
- * Throws CommandError for a surplus argument. Ignoring it would be unsafe, because it could be a second file,
- * or the database that the user meant.
- */
-function refuseExtraArguments([extra]: readonly string[]): void {
-  if (extra !== undefined)
-    throw new CommandError(`${extra} is one argument too many: kubectl mysql --help shows how`);
 }
 
 const mysqlCalled = (kubectl: Kubectl, name: string | undefined): Promise<Mysql> =>
@@ -401,6 +292,13 @@ export const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
     does: 'makes a backup now, and waits until it is complete',
     needs: 'get mysqls and cronjobs; get and create jobs; to wake one, patch mysqls',
     run: backup,
+  },
+  history: {
+    usage: 'history NAME [--since 2h] [--database DB]',
+    does: 'lists the transactions in the binary log, newest first, and shows how to undo one',
+    needs:
+      'get mysqls, cronjobs, pods and pods/log; list pods and events; create and delete jobs. With -f and without --image, in mysql-operator: get ksvc or deployments',
+    run: history,
   },
   restore: {
     usage: 'restore NAME NEW-NAME [--at TIME]',

@@ -8,7 +8,8 @@ import { conditionOf, isArchived, type Mysql } from '../api/mysql.ts';
 import { backupName } from '../api/object-names-labels-and-ports.ts';
 import { millisOf } from '../api/timestamp.ts';
 import { archiverStatusOn } from '../backup/status/archiver-status.ts';
-import type { Kubectl } from './client/kubectl.ts';
+import { contains, parseGtidSet } from '../mysql/gtid.ts';
+import { CommandError, type Kubectl } from './client/kubectl.ts';
 import { waitFor } from './poll-until-done.ts';
 
 /**
@@ -49,4 +50,29 @@ export async function waitForArchive(kubectl: Kubectl, source: Mysql, at: string
     console.error(
       `No newer writes were archived. The last write in the bucket is from ${archived.last || 'the last backup'}.`,
     );
+}
+
+/**
+ * Waits until the transaction `gtid` is archived, because a restore fails unless it finds that transaction in
+ * the bucket. Throws CommandError if it does not arrive. If nothing is being archived, this returns at once,
+ * and leaves the check to the restore Job.
+ */
+export async function waitForTransaction(kubectl: Kubectl, source: Mysql, gtid: string): Promise<void> {
+  if (!isArchived(source) || !source.status?.nodes?.length) return;
+  const { name } = source.metadata;
+  const end = Date.now() + MAX_ARCHIVE_DELAY_MS;
+  await waitFor({
+    read: () => kubectl.json<Live<CronJob>>('get', 'cronjob', backupName(name)),
+    seconds: (2 * MAX_ARCHIVE_DELAY_MS) / 1_000,
+    progress: () => `Waiting for up to ${MAX_ARCHIVE_DELAY_MS / 1_000} s, until ${gtid} is in the bucket.`,
+    isDone: (cronJob) => {
+      const { gtids = '', failed } = archiverStatusOn(cronJob) ?? {};
+      if (contains(parseGtidSet(gtids), parseGtidSet(gtid))) return true;
+      if (Date.now() < end) return undefined;
+      const advice = failed
+        ? `Archiving fails: ${failed.message}`
+        : `Check the GTID, and whether the archive is behind: ${kubectl.typed(`kubectl mysql backups ${name}`)}`;
+      throw new CommandError(`${gtid} has not reached the bucket, so no restore was started. ${advice}`);
+    },
+  });
 }

@@ -49,7 +49,7 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
     'api kubernetes mysql runtime controller/desired controller/observe controller/facts controller/decide controller/apply controller/resync',
   controller: 'api kubernetes mysql runtime controller/*',
 
-  plugin: 'api mysql backup/status',
+  plugin: 'api kubernetes mysql backup/status controller/desired',
   '../functions':
     'api kubernetes mysql runtime doorbell watcher pooler/* private-server seed/* agent/* backup/* controller/*',
 

@@ -3,6 +3,7 @@
 import { type MysqlRef, PROGRESS_PORT, SQL_PORT } from '../../api/object-names-labels-and-ports.ts';
 import { microsOf } from '../../api/timestamp.ts';
 import { Permanent } from '../../errors.ts';
+import { isSingleGtid } from '../../mysql/gtid.ts';
 import { windowStart } from '../repository/retention.ts';
 
 export interface Address {
@@ -102,7 +103,7 @@ function timeOf(text: string): number {
 /** Validates a single GTID and returns it in lower case, as MySQL prints it. */
 function gtidOf(text: string): string {
   const gtid = text.toLowerCase();
-  if (/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(:[a-z_][a-z0-9_]{0,31})?:[1-9]\d*$/.test(gtid)) return gtid;
+  if (isSingleGtid(gtid)) return gtid;
   throw new Permanent(
     `spec.restore.beforeGtid must be one transaction, like 3e11fa47-71ca-11e1-9e33-c80aa9429562:23, not "${text}"`,
   );

@@ -14,7 +14,7 @@ const backup = { store: { bucket: 'backups' } };
 const REQUIRED = 'requiredDuringSchedulingIgnoredDuringExecution';
 const term = (matchLabels: object) => ({ topologyKey: 'zone', labelSelector: { matchLabels } });
 
-function podsOf(spec: Partial<MysqlSpec>): Record<JobKind, PodTemplateSpec> {
+function podsOf(spec: Partial<MysqlSpec>): Record<Exclude<JobKind, 'history'>, PodTemplateSpec> {
   const { mysql } = aCluster(spec).observed();
   return {
     backup: backupJob(mysql, backup, 'operator:1').spec?.jobTemplate.spec?.template ?? {},

@@ -82,9 +82,11 @@ export function jobTemplate(input: JobInput, retries: number): JobTemplateSpec &
   // native sidecar in the middle of the step's work.
   const beside = last?.withServer ? [{ ...last, ...SERVER }] : [];
   const own = withCleanup([...steps, ...beside], data).map((step) => container(step, input));
-  const containers = needsPasswd(mysql.spec, defaults)
-    ? [container({ ...PASSWD, of: 'member' }, input), ...own.map(withPasswd)]
-    : own;
+  // Only mysqld needs a name for its uid, and a search of the history runs none.
+  const containers =
+    kind !== 'history' && needsPasswd(mysql.spec, defaults)
+      ? [container({ ...PASSWD, of: 'member' }, input), ...own.map(withPasswd)]
+      : own;
   return {
     metadata: withCommonMetadata(mysql, { labels }),
     spec: {

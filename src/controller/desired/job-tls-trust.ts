@@ -6,7 +6,12 @@ import type { JobTemplateSpec } from 'kubernetes-types/batch/v1.d.ts';
 import { certificateName } from '../../api/object-names-labels-and-ports.ts';
 import { EARLIER_CERTIFICATES_KEY, PAIR_KEY } from '../../api/secret-keys-and-values.ts';
 
-export function withTlsTrustMount(cluster: string, template: JobTemplateSpec): JobTemplateSpec {
+/** `readers` names the list of containers that connect to members. */
+export function withTlsTrustMount(
+  cluster: string,
+  template: JobTemplateSpec,
+  readers: 'initContainers' | 'containers' = 'initContainers',
+): JobTemplateSpec {
   const job = structuredClone(template);
   const pod = job.spec?.template.spec;
   pod?.volumes?.push({
@@ -22,7 +27,7 @@ export function withTlsTrustMount(cluster: string, template: JobTemplateSpec): J
       optional: true,
     },
   });
-  for (const { volumeMounts } of pod?.initContainers ?? [])
+  for (const { volumeMounts } of pod?.[readers] ?? [])
     volumeMounts?.push({ name: 'trust', mountPath: '/etc/mysql-trust', readOnly: true });
   return job;
 }

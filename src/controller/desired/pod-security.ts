@@ -9,7 +9,7 @@ import type { MysqlSpec } from '../../api/mysql.ts';
 import type { PodDefaults } from './operator-settings-types.ts';
 
 /** Uid and gid of the user mysql in the official image and in Debian's. */
-const MYSQL_IDS: PodSecurityContext = { runAsUser: 999, runAsGroup: 999, fsGroup: 999 };
+export const MYSQL_IDS: PodSecurityContext = { runAsUser: 999, runAsGroup: 999, fsGroup: 999 };
 
 /** The container settings that the Pod Security Standard `restricted` requires. */
 export const unprivileged: SecurityContext = {

@@ -60,12 +60,14 @@ export async function readJobs(
   const { namespace, name } = mysql.metadata;
   // These labels are on both the Jobs that the operator creates and those that its CronJobs create.
   const ours = { [LABEL.instance]: name, [LABEL.managedBy]: FIELD_MANAGER };
-  const [pods, restore, listed, image] = await Promise.all([
+  const [labelled, restore, listed, image] = await Promise.all([
     cluster.list('Pod', namespace, jobSelector(name), signal),
     restores ? cluster.get('Job', namespace, restoreName(name), signal) : undefined,
     mysql.spec.backup ? cluster.list('Job', namespace, ours, signal) : [],
     ownImage?.(signal),
   ]);
+  // The pods of `kubectl mysql history` belong to the plugin. They have these labels for the NetworkPolicies.
+  const pods = labelled.filter(({ metadata }) => metadata.labels?.[LABEL.job] !== 'history');
   const downloader = pods
     .filter(({ metadata }) => metadata.labels?.[LABEL.job] === 'restore')
     .flatMap((pod) => downloadingPodAddress(pod) ?? [])[0];

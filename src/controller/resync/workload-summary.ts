@@ -79,6 +79,8 @@ export class WorkloadSummaries {
     if (jobOf) {
       // Skip restore pods, whose outcome is recorded on the volume and not in the status.
       if (metadata.labels?.[LABEL.job] === 'restore') return;
+      // The status does not record the pods of `kubectl mysql history` either.
+      if (metadata.labels?.[LABEL.job] === 'history') return;
       const summary = this.#summary(refKey({ namespace: metadata.namespace, name: jobOf }));
       summary.runEndedAt = Math.max(summary.runEndedAt, finishedAtMs(pod));
       const due = terminationDeadlineMs(pod);

@@ -19,7 +19,7 @@ import { mysqlTenants } from '../../mysql/tenants/client.ts';
 import type { Tenants } from '../../mysql/tenants/tenants-interface.ts';
 import { messageOf } from '../../util/error-message.ts';
 import type { Buckets } from '../fakes/backup/index.ts';
-import type { Api } from '../fakes/kubernetes/index.ts';
+import { type Api, textAt } from '../fakes/kubernetes/index.ts';
 import {
   forward,
   type Installation,
@@ -91,6 +91,12 @@ async function startServers(
     ports.set(key, port);
     return (await port).port;
   };
+  /** Replaces each member's address, `pod.service.namespace.svc:port`, with its local one. */
+  const withLocalMembers = (text: string): string =>
+    text.replace(/(?<=^|,)([\w-]+)\.[\w-]+-nodes\.([\w-]+)\.svc:\d+(?=,|$)/g, (whole, pod, namespace) => {
+      const address = textAt(api?.find(api.kindOf('v1', 'Pod'), namespace, pod), 'status', 'podIP');
+      return address ? `${LOOPBACK_HOST}:${processes.book.of(address).sql}` : whole;
+    });
   const processes: LocalProcessRuntime = cleanup.use(
     new LocalProcessRuntime({
       installation,
@@ -101,10 +107,13 @@ async function startServers(
         if (known) return known;
         // Replace a Service's in-cluster address, `name.namespace.svc:port`, with a comma-separated list of
         // its pods' local addresses.
-        return text.replace(/^([^.:]+)\.([^.:]+)\.svc:\d+$/, (whole, service, namespace) => {
-          const ports = api ? portsOf(api, processes.book, namespace, service) : [];
-          return ports.map((port) => `${LOOPBACK_HOST}:${port}`).join() || whole;
-        });
+        return withLocalMembers(text).replace(
+          /^([^.:]+)\.([^.:]+)\.svc:\d+$/,
+          (whole, service, namespace) => {
+            const ports = api ? portsOf(api, processes.book, namespace, service) : [];
+            return ports.map((port) => `${LOOPBACK_HOST}:${port}`).join() || whole;
+          },
+        );
       },
       reach,
       // POD_CGROUPS is set by test/workload/local.ts.

@@ -63,6 +63,11 @@ export class Kubectl {
     this.#options = optionsFor(target);
   }
 
+  /** Returns a client for another namespace of the same cluster. */
+  inNamespace(namespace: string): Kubectl {
+    return new Kubectl({ ...this.#target, namespace });
+  }
+
   /**
    * Adds the user's namespace, context and kubeconfig to a command that the plugin suggests. The options go
    * after the arguments, because kubectl accepts none before a plugin's name, but before a trailing `#`
@@ -199,7 +204,8 @@ export class Kubectl {
 const optionsFor = (target: KubectlTarget): readonly string[] =>
   Object.entries(target).flatMap(([option, value]) => (value === undefined ? [] : [`--${option}=${value}`]));
 
-const quoted = (word: string): string =>
+/** Quotes a word for a POSIX shell, if it needs that. */
+export const quoted = (word: string): string =>
   /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 
 /** Matches a NotFound message about a namespaced object, such as `pods "db-0" not found`. */

@@ -93,6 +93,10 @@ const ARCHIVE_TIMEOUT_MS = 600_000;
 /** The first step of each container, by the name of the container's command or script. */
 export const STEPS: Readonly<Record<string, Step>> = {
   passwd: { durationMs: 100, run: async () => undefined },
+  history: {
+    durationMs: 100,
+    run: () => Promise.reject(new Permanent('simulated servers have no binary log to search: use real ones')),
+  },
   check: { durationMs: 1_000, timeout: 600_000, run: check },
   clone: { durationMs: 6_000, timeout: 60_000, run: clone },
   upload: { durationMs: 6_000, run: upload },

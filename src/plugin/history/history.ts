@@ -1,0 +1,84 @@
+/**
+ * Implements `kubectl mysql history`. A short-lived Job reads the binary log, so that neither the bucket's
+ * credentials nor any row reach the user's machine.
+ */
+import type { Pod } from 'kubernetes-types/core/v1.d.ts';
+import type { HistoryGap } from '../../api/history.ts';
+import type { Live } from '../../api/kubernetes-object.ts';
+import { conditionOf, isArchived } from '../../api/mysql.ts';
+import { LABEL } from '../../api/object-names-labels-and-ports.ts';
+import { CommandError } from '../client/kubectl.ts';
+import { type Invocation, printResult, refuseExtraArguments, required } from '../invocation.ts';
+import { readSource, type Source } from '../read-source.ts';
+import { historyJob } from './build-job.ts';
+import { findInstallation } from './find-installation.ts';
+import { formatListing } from './format-listing.ts';
+import { parseQuery } from './parse-query.ts';
+import { printable } from './printable.ts';
+import { runJob } from './run-job.ts';
+import { suggestUndo } from './suggest-undo.ts';
+
+export async function history({
+  kubectl,
+  args: [name, ...more],
+  rest,
+  filters,
+  manifest,
+  image,
+  json,
+  at,
+}: Invocation): Promise<number> {
+  refuseExtraArguments([...more, ...rest]);
+  if (at !== undefined) throw new CommandError('history takes no --at: use --since-time and --until-time');
+  const query = parseQuery(filters, new Date());
+  const source = await readSource(kubectl, required(name, 'the name of the Mysql'), manifest);
+  const members = await membersOf(source);
+  const installation = await findInstallation(source, members ?? [], image);
+  const result = await runJob(source.kubectl, historyJob(source.mysql, members, installation, query));
+  if (typeof result === 'number') return result;
+  const found = members ? result : { ...result, gaps: [...unarchivedWrites(source), ...result.gaps] };
+  const lines = json
+    ? JSON.stringify(found, undefined, 2).split('\n')
+    : [...formatListing(found, query), ...suggestUndo(found, query, source)];
+  return printResult(lines.map(printable).join('\n'));
+}
+
+/**
+ * Returns the members' pods, or undefined if the Mysql is asleep, hibernated or deleted. Throws CommandError
+ * if there is no bucket to read instead.
+ */
+async function membersOf({ kubectl, mysql, manifest }: Source): Promise<readonly Live<Pod>[] | undefined> {
+  if (manifest) return undefined;
+  const {
+    metadata: { name },
+    spec,
+    status,
+  } = mysql;
+  const pods = await kubectl.list<Live<Pod>>(
+    'pods',
+    `--selector=${LABEL.cluster}=${name},!${LABEL.doorbell}`,
+  );
+  const isStopped = status?.sleep?.phase === 'Asleep' || (spec.size === 0 && pods.length === 0);
+  if (!isStopped) return pods;
+  if (spec.backup) return undefined;
+  const remedy =
+    spec.size === 0
+      ? 'Raise its spec.size first'
+      : `Wake it first: ${kubectl.typed(`kubectl mysql connect ${name}`)}`;
+  throw new CommandError(
+    `${name} has no running member and no spec.backup, so its binary log cannot be read. ${remedy}`,
+  );
+}
+
+/** Returns a gap if a stopped Mysql may have writes that the bucket lacks, which the Job cannot know. */
+function unarchivedWrites({ mysql, manifest }: Source): HistoryGap[] {
+  const gap = (cause: string): HistoryGap[] => [
+    { why: `the bucket may lack the last writes of ${mysql.metadata.name}, ${cause}` },
+  ];
+  if (!isArchived(mysql)) return gap('because spec.backup.continuous is false');
+  if (manifest) return gap('if it was deleted before they were archived');
+  const protection = conditionOf(mysql.status, 'Protected');
+  return protection?.status === 'True'
+    ? []
+    : gap(`which is not Protected (${protection?.reason ?? 'Unknown'})`);
+}

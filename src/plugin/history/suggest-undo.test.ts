@@ -1,0 +1,62 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { test } from 'node:test';
+import type { Change } from '../../api/history.ts';
+import type { Mysql } from '../../api/mysql.ts';
+import { Kubectl } from '../client/kubectl.ts';
+import { suggestUndo } from './suggest-undo.ts';
+
+const GTID = '3e11fa47-71ca-11e1-9e33-c80aa9429562:23';
+const backup = { store: { bucket: 'backups' } };
+const windowFrom = (firstRecoverabilityPoint: string) => ({
+  status: { backup: { firstRecoverabilityPoint } },
+});
+
+function suggestionFor(change: Partial<Change>, fields: object = {}): string[] {
+  const mysql = {
+    metadata: { name: 'db' },
+    spec: { size: 1, backup },
+    ...windowFrom('2026-12-01T00:00:00Z'),
+    ...fields,
+  } as Mysql;
+  const changes: Change[] = [{ kind: 'delete', database: 'app', table: 'orders', ...change }];
+  const transactions = [{ gtid: GTID, time: '2026-12-17T12:00:00.000000Z', bytes: 1, changes }];
+  const kubectl = new Kubectl({ namespace: 'web', context: 'my cluster' });
+  return suggestUndo(
+    { transactions, covered: [], gaps: [], isTruncated: false },
+    { limit: 1 },
+    { mysql, kubectl },
+  );
+}
+
+test("a shell passes on the table's name and the user's options unchanged", () => {
+  const table = "-it's #1 $HOME 商";
+  const commands = suggestionFor({ table }).filter((line) => line.startsWith('  '));
+  const script = ['kubectl() { printf "%s|" "$@"; echo; }', ...commands].join('\n');
+  assert.deepEqual(
+    execFileSync('sh', ['-c', script], { encoding: 'utf8' }).trim().split('\n'),
+    [
+      `restore|db|db-before23|--before|${GTID}`,
+      `export|db-before23|db-before23.sql|--database=app|--table=${table}`,
+      'import|db|db-before23.sql|--database=app',
+    ].map((words) => `mysql|${words}|-n|web|--context=my cluster|`),
+  );
+});
+
+test('no restore is suggested where it cannot work', () => {
+  for (const [fields, why] of [
+    [{ spec: {} }, /no spec.backup/],
+    [{ spec: { backup: { ...backup, continuous: false } } }, /not archived/],
+    [{ status: {} }, /no backup yet/],
+    [windowFrom('2026-12-18T00:00:00Z'), /window begins/],
+  ] as const) {
+    const text = suggestionFor({}, fields).join('\n');
+    assert.match(text, why);
+    assert.doesNotMatch(text, /kubectl/);
+  }
+});
+
+test('no copy is suggested of a table that did not exist, or whose name cannot be printed', () => {
+  for (const change of [{ verb: 'CREATE TABLE' }, { table: 'a\nb' }])
+    assert.match(suggestionFor(change).at(-1) ?? '', /^ {2}kubectl mysql restore/);
+});

@@ -1,0 +1,73 @@
+/** Builds the commands that undo the newest listed transaction, or explains why no restore can. */
+import type { History, HistoryEntry, HistoryQuery } from '../../api/history.ts';
+import { isArchived, isFollower } from '../../api/mysql.ts';
+import { millisOf } from '../../api/timestamp.ts';
+import { quoted } from '../client/kubectl.ts';
+import type { Source } from '../read-source.ts';
+import { describeChanges } from './format-listing.ts';
+import { printable } from './printable.ts';
+
+/** The length to which the CRD limits the name of a Mysql. */
+const MAX_NAME_LENGTH = 40;
+
+export function suggestUndo(
+  { transactions: [newest] }: History,
+  query: HistoryQuery,
+  source: Source,
+): string[] {
+  if (!newest) return [];
+  const { gtid, changes } = newest;
+  const obstacle = obstacleToRestore(newest, source);
+  if (obstacle) return ['', `The state before ${gtid} cannot be restored: ${obstacle}.`];
+  const { kubectl, mysql, manifest } = source;
+  const { name } = mysql.metadata;
+  // The transaction's number in the name keeps this copy apart from those of other recovery points.
+  const suffix = `-before${gtid.split(':').at(-1)}`;
+  const copy = name.slice(0, MAX_NAME_LENGTH - suffix.length) + suffix;
+  // The user's options are formatted alone, because `typed` would take a `#` in a name for a comment.
+  const command = (...words: readonly string[]): string =>
+    `  kubectl mysql ${words.map(quoted).join(' ')}${kubectl.typed('')}`;
+  const restore = [
+    '',
+    `To restore a new Mysql to just before the newest of these (${describeChanges(changes)}):`,
+    command('restore', name, copy, '--before', gtid, ...(manifest ? [`--filename=${manifest}`] : [])),
+  ];
+  const found = tableToCopy(newest, query);
+  if (!found || manifest || isFollower(mysql)) return restore;
+  const { database, table } = found;
+  return [
+    ...restore,
+    ...(mysql.spec.size === 0 ? [`${name} is hibernated: raise its spec.size before the next step.`] : []),
+    `Then copy ${database}.${table} back. This REPLACES the table in ${name}, and loses all later writes to it:`,
+    // If the export refuses to overwrite an older file, that file must not be imported.
+    `${command('export', copy, `${copy}.sql`, `--database=${database}`, `--table=${table}`)} &&`,
+    command('import', name, `${copy}.sql`, `--database=${database}`),
+  ];
+}
+
+function obstacleToRestore({ time }: HistoryEntry, { mysql, manifest }: Source): string | undefined {
+  const { name } = mysql.metadata;
+  if (!mysql.spec.backup) return `${name} has no spec.backup`;
+  if (!isArchived(mysql)) return 'the binary log is not archived, because spec.backup.continuous is false';
+  if (manifest) return undefined;
+  const first = mysql.status?.backup?.firstRecoverabilityPoint;
+  if (!first) return `${name} has no backup yet`;
+  return millisOf(time) < millisOf(first) ? `the recovery window begins at ${first}` : undefined;
+}
+
+/** Returns the first changed table that the user has asked about, and that existed before the transaction. */
+function tableToCopy(
+  { changes }: HistoryEntry,
+  query: HistoryQuery,
+): { readonly database: string; readonly table: string } | undefined {
+  const [first] = changes.flatMap(({ kind, verb = '', database, table }) => {
+    if (!database || !table || database === 'mysql' || /^(CREATE|RENAME)/.test(verb)) return [];
+    const isAskedFor =
+      (query.database ?? database) === database &&
+      (query.tables?.includes(table) ?? true) &&
+      (query.kinds?.some((one) => one === kind) ?? true);
+    // A name with control characters cannot be printed as a shell would need it.
+    return isAskedFor && printable(database + table) === database + table ? [{ database, table }] : [];
+  });
+  return first;
+}

@@ -1,0 +1,47 @@
+/** Defines the parsed command line that a subcommand receives, and the checks of its arguments. */
+import { CommandError, type Kubectl } from './client/kubectl.ts';
+import type { HistoryFlags } from './history/parse-query.ts';
+import type { PromoteOptions } from './promote.ts';
+
+export interface Invocation {
+  readonly kubectl: Kubectl;
+  readonly args: readonly string[];
+  /** The arguments after `--`. */
+  readonly rest: readonly string[];
+  readonly json: boolean;
+  readonly allNamespaces: boolean;
+  readonly read: boolean;
+  /** The target time of a point-in-time restore (--at). */
+  readonly at: string | undefined;
+  /** The GTID of the first transaction that a restore leaves out (--before). */
+  readonly before: string | undefined;
+  /** The file with the manifest of a deleted Mysql (-f). */
+  readonly manifest: string | undefined;
+  /** The operator's image, for the Job of `history` (--image). */
+  readonly image: string | undefined;
+  readonly filters: HistoryFlags;
+  readonly database: string | undefined;
+  readonly keepsDefiners: boolean;
+  readonly splitsTransactions: boolean;
+  readonly tables: readonly string[];
+  readonly promotion: PromoteOptions;
+}
+
+export const printResult = (text: string): number => {
+  console.log(text);
+  return 0;
+};
+
+export const required = (value: string | undefined, what: string): string => {
+  if (!value) throw new CommandError(`${what} is missing: kubectl mysql --help shows how`);
+  return value;
+};
+
+/**
+ * Throws CommandError for a surplus argument. Ignoring it would be unsafe, because it could be a second file,
+ * or the database that the user meant.
+ */
+export function refuseExtraArguments([extra]: readonly string[]): void {
+  if (extra !== undefined)
+    throw new CommandError(`${extra} is one argument too many: kubectl mysql --help shows how`);
+}

@@ -1,0 +1,102 @@
+/** Implements `kubectl mysql restore`, which creates a Mysql from another one's backups and waits for it. */
+import type { Event } from 'kubernetes-types/core/v1.d.ts';
+import { conditionOf, type Mysql, type MysqlSpec } from '../api/mysql.ts';
+import { LABEL } from '../api/object-names-labels-and-ports.ts';
+import { isSingleGtid } from '../mysql/gtid.ts';
+import { CommandError } from './client/kubectl.ts';
+import { copyResources } from './copy-resources.ts';
+import { type Invocation, printResult, refuseExtraArguments } from './invocation.ts';
+import { JOB_DEADLINE_SECONDS, stateMessageOf, waitFor } from './poll-until-done.ts';
+import { readSource } from './read-source.ts';
+import { waitForArchive, waitForTransaction } from './wait-for-archive.ts';
+
+/**
+ * The reasons of the Degraded condition with which a restore cannot finish until the user acts. FullOutage is
+ * not one, because an unresponsive member may still come up.
+ */
+const STUCK: ReadonlySet<string> = new Set(['Restoring', 'Invalid', 'NameConflict', 'Refused']);
+
+type Target = Pick<NonNullable<MysqlSpec['restore']>, 'targetTime' | 'beforeGtid'>;
+
+function targetOf({ at, before }: Invocation): Target {
+  if (before === undefined) return at ? { targetTime: at } : {};
+  if (at !== undefined) throw new CommandError('--at and --before both set the recovery point: use only one');
+  const beforeGtid = before.toLowerCase();
+  if (isSingleGtid(beforeGtid)) return { beforeGtid };
+  throw new CommandError(
+    `--before takes the GTID of one transaction, such as 3e11fa47-71ca-11e1-9e33-c80aa9429562:23, not "${before}". kubectl mysql history lists them`,
+  );
+}
+
+function manifestOfCopy(source: Mysql, copy: string, target: Target): object {
+  const { metadata, spec } = source;
+  const { name } = metadata;
+  if (!spec.backup)
+    throw new CommandError(`${name} has no spec.backup, so the location of its backups is unknown`);
+  const { store, encryptionSecret } = spec.backup;
+  const { image, config, podTemplate, networkPolicy } = spec;
+  const resources = copyResources(spec.resources);
+  const jobPodTemplate = spec.jobPodTemplate && {
+    ...spec.jobPodTemplate,
+    resources: copyResources(spec.jobPodTemplate.resources),
+  };
+  // If the original's volumes expand automatically, give the restored Mysql their current size. Drop maxSize,
+  // because the storage provider may have rounded the current size up beyond that maximum.
+  const grown = spec.storage?.maxSize && source.status?.storage?.size;
+  const storage = grown ? { ...spec.storage, size: grown, maxSize: undefined } : spec.storage;
+  return {
+    apiVersion: 'example.com/v1alpha1',
+    kind: 'Mysql',
+    metadata: { name: copy, namespace: metadata.namespace },
+    spec: {
+      size: 1,
+      ...{ image, storage, config, resources, podTemplate, jobPodTemplate, networkPolicy },
+      restore: { name, store, encryptionSecret, ...target },
+    },
+  };
+}
+
+export async function restore(invocation: Invocation): Promise<number> {
+  const [name, copy, ...more] = invocation.args;
+  refuseExtraArguments([...more, ...invocation.rest]);
+  if (!name || !copy)
+    throw new CommandError(
+      'name the Mysql to restore and the new Mysql, as in kubectl mysql restore shop shop-restored',
+    );
+  const target = targetOf(invocation);
+  const { kubectl, mysql: source } = await readSource(invocation.kubectl, name, invocation.manifest);
+  const manifest = manifestOfCopy(source, copy, target);
+  const create = (...options: readonly string[]) =>
+    kubectl.text(['create', '-f', '-', ...options], { input: JSON.stringify(manifest) });
+  // Do a dry run first, so that a name conflict is reported before the wait for the binary log archive.
+  await create('--dry-run=server');
+  if (target.beforeGtid) await waitForTransaction(kubectl, source, target.beforeGtid);
+  else await waitForArchive(kubectl, source, target.targetTime);
+  const uid = await create('-o', 'jsonpath={.metadata.uid}');
+  await waitFor({
+    read: () => kubectl.json<Mysql>('get', 'mysql', copy),
+    seconds: JOB_DEADLINE_SECONDS,
+    isDone: ({ status: live }) => {
+      const degraded = conditionOf(live, 'Degraded');
+      if (degraded?.status === 'True' && STUCK.has(degraded.reason))
+        throw new CommandError(
+          [
+            degraded.message,
+            `To try again, use another name. Or remove ${copy} and its volume claims, which loses all that they hold:`,
+            `  ${kubectl.typed(`kubectl delete mysql ${copy}`)}`,
+            `  ${kubectl.typed(`kubectl delete pvc -l ${LABEL.cluster}=${copy}`)}`,
+          ].join('\n'),
+        );
+      return conditionOf(live, 'Ready')?.status === 'True' || undefined;
+    },
+    progress: stateMessageOf,
+  });
+  const events = await kubectl
+    .list<Event>('events', `--field-selector=involvedObject.uid=${uid},reason=Restored`)
+    .catch((error: unknown) => {
+      if (error instanceof CommandError) return [];
+      throw error;
+    });
+  if (events.length > 0) console.error(events.at(-1)?.message);
+  return printResult(`${copy} has the data. Look at them: ${kubectl.typed(`kubectl mysql connect ${copy}`)}`);
+}

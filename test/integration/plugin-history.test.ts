@@ -1,0 +1,227 @@
+/** The Job of `kubectl mysql history`, and `restore --before`, with a real kubectl and simulated pods. */
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, type TestContext, test } from 'node:test';
+import type { Job } from 'kubernetes-types/batch/v1.d.ts';
+import { stringify } from 'yaml';
+import type { MysqlSpec } from '../../src/api/mysql.ts';
+import { ANNOTATION, API_VERSION, LABEL } from '../../src/api/object-names-labels-and-ports.ts';
+import { formatArchiverStatus } from '../../src/backup/status/archiver-status.ts';
+import { readJobs } from '../../src/controller/observe/jobs.ts';
+import { WorkloadSummaries } from '../../src/controller/resync/workload-summary.ts';
+import { nameOf, serveApi, textAt } from '../../src/dev/fakes/kubernetes/index.ts';
+import { eventually } from '../support/eventually.ts';
+import { temporaryFolder } from '../support/folder.ts';
+import { editObject } from '../support/hands.ts';
+import { exits, runPlugin } from '../support/plugin.ts';
+import { requiresKubectl } from '../support/requires.ts';
+import { aStage, REF, signal } from '../support/stage.ts';
+
+const UUID = '3e11fa47-71ca-11e1-9e33-c80aa9429562';
+const backup = { store: { bucket: 'backups', credentialsSecret: 's3' } };
+const SECRET = {
+  apiVersion: 'v1',
+  kind: 'Secret',
+  metadata: { name: 's3' },
+  stringData: { AWS_ACCESS_KEY_ID: 'id', AWS_SECRET_ACCESS_KEY: 'key' },
+};
+
+/** Serves a cluster whose operator leaves user IDs to the platform. Without `spec`, it has no Mysql. */
+async function aServedStage(context: TestContext, spec?: Partial<MysqlSpec>) {
+  const stack = new AsyncDisposableStack();
+  context.after(() => stack.disposeAsync());
+  const stage = stack.use(await aStage());
+  const { cluster } = stage;
+  const put = (object: object) => cluster.applyYaml(JSON.stringify(object));
+  Object.assign(stage.ports.settings, { podDefaults: { platformIds: true, imagePullSecrets: ['pull'] } });
+  put(SECRET);
+  if (spec) {
+    stage.apply({ size: 1, ...spec });
+    await stage.converged();
+  }
+  const paths: string[] = [];
+  const { kubeconfig, close } = await serveApi(cluster.api, {
+    intercept: ({ path }) => {
+      paths.push(path);
+      cluster.settle();
+      return undefined;
+    },
+  });
+  stack.defer(close);
+  const searches = (version: string, kind: string) => {
+    cluster.settle();
+    return cluster.api
+      .list(cluster.api.kindOf(version, kind), REF.namespace)
+      .filter((one) => textAt(one, 'metadata', 'labels', LABEL.job) === 'history');
+  };
+  const plugin = (...args: string[]) =>
+    stack.adopt(
+      runPlugin([`--kubeconfig=${kubeconfig}`, ...args], ''),
+      ({ child }) => void child.kill('SIGKILL'),
+    );
+  /** Starts a search, which runs until the test moves the time, and checks the installation's settings. */
+  const search = async (...args: string[]) => {
+    const run = plugin('history', 'db', ...args);
+    const pod = await eventually(
+      'the search runs',
+      60,
+      async () => searches('v1', 'Pod').find((one) => textAt(one, 'status', 'phase') === 'Running') ?? false,
+    );
+    const {
+      containers: [container],
+      initContainers = [],
+      imagePullSecrets,
+      securityContext,
+    } = (searches('batch/v1', 'Job')[0] as Job).spec?.template.spec ?? assert.fail();
+    assert.deepEqual(
+      [container?.image, imagePullSecrets, securityContext?.runAsUser, initContainers],
+      ['operator:1', [{ name: 'pull' }], undefined, []],
+    );
+    const env = Object.fromEntries(container?.env?.map(({ name, value }) => [name, value]) ?? []);
+    return { run, env, pod: nameOf(pod), mounts: container?.volumeMounts?.map(({ name }) => name) };
+  };
+  const assertClean = () => {
+    assert.deepEqual([...searches('batch/v1', 'Job'), ...searches('v1', 'Pod')], []);
+    assert.doesNotMatch(paths.join(), /secrets|exec/);
+  };
+  return { stage, paths, put, plugin, search, assertClean };
+}
+
+describe('kubectl mysql history', { skip: requiresKubectl(), concurrency: 2 }, () => {
+  test('reads the members of a Mysql without backups, and cleans up after Ctrl-C', async (context) => {
+    const { search, assertClean } = await aServedStage(context, {});
+    const { run, env, mounts } = await search('--table=a$$b');
+    assert.deepEqual([env.DONORS, env.STORE_BUCKET], ['db-0.db-nodes.default.svc:3306', undefined]);
+    assert.equal(env.HISTORY_QUERY, '{"tables":["a\\u0024\\u0024b"],"limit":50}');
+    assert.ok(mounts?.includes('trust'));
+    run.child.kill('SIGINT');
+    assert.equal((await run).code, 130);
+    assertClean();
+  });
+
+  test('is invisible to the reconciler and the resync, and cleans up after a failure', async (context) => {
+    const { stage, search, assertClean } = await aServedStage(context, { backup });
+    const { run, pod } = await search();
+    const { cluster, clock } = stage.ports;
+    const seen = await readJobs(stage.live('Mysql'), cluster, {}, clock(), signal());
+    assert.doesNotMatch(JSON.stringify(seen), /db-history/);
+    const summaries = new WorkloadSummaries();
+    summaries.addPod(stage.live('Pod', pod));
+    assert.equal(summaries.get('default/db'), undefined);
+    stage.advance(1_000);
+    await exits(1, run, /ended with exit code 1/);
+    assertClean();
+  });
+
+  test('reads only the bucket of a sleeping Mysql, which stays asleep', async (context) => {
+    const { stage, search, plugin, assertClean } = await aServedStage(context, {
+      sleep: { afterIdle: '1m' },
+    });
+    stage.advance(60_000);
+    await stage.converged();
+    await exits(1, plugin('history', 'db'), /no running member and no spec.backup.*Wake it first/);
+    stage.apply({ size: 1, sleep: { afterIdle: '1m' }, backup: { ...backup, continuous: false } });
+    await eventually(
+      'it sleeps with backups',
+      60,
+      async () => {
+        await stage.pass(20_000);
+        return (await stage.converged()).state === 'Asleep';
+      },
+      { pauseMs: () => 0 },
+    );
+    const { run, env } = await search();
+    assert.deepEqual([env.DONORS || '', env.STORE_BUCKET], ['', 'backups']);
+    const { state, writes } = await stage.reconcile();
+    assert.deepEqual([state, writes], ['Asleep', 0]);
+    run.child.kill('SIGTERM');
+    assert.equal((await run).code, 143);
+    assertClean();
+  });
+
+  test('takes a deleted Mysql from its manifest, as restore does', async (context) => {
+    const { stage, put, plugin, search, assertClean } = await aServedStage(context);
+    using folder = temporaryFolder();
+    const file = join(folder.path, 'db.yaml');
+    const spec = { size: 3, image: 'mysql:8.4', credentialsSecret: 'gone', backup };
+    const metadata = { name: 'db', uid: 'old', resourceVersion: '7' };
+    const saved = { apiVersion: API_VERSION, kind: 'Mysql', metadata, spec, status: { nodes: ['db-0'] } };
+    writeFileSync(
+      file,
+      `${stringify(SECRET)}---\n${stringify({ apiVersion: 'v1', kind: 'List', items: [saved] })}`,
+    );
+    await exits(1, plugin('history', 'db', '-f', file), /pass it with --image/);
+    const env = [
+      { name: 'PLATFORM_IDS', value: 'true' },
+      { name: 'POD_IMAGE_PULL_SECRETS', value: 'pull' },
+    ];
+    const labels = { app: 'operator' };
+    const template = {
+      metadata: { labels },
+      spec: { containers: [{ name: 'function', image: 'operator:1', env }] },
+    };
+    const name = 'mysql-operator';
+    put({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
+    put({
+      apiVersion: 'apps/v1',
+      kind: 'Deployment',
+      metadata: { name, namespace: name },
+      spec: { selector: { matchLabels: labels }, template },
+    });
+    const { run } = await search('-f', file);
+    run.child.kill('SIGHUP');
+    await run;
+    assertClean();
+    void plugin('restore', 'db', 'copy', '-f', file, '--before', `${UUID}:5`);
+    const copy = await eventually('the copy exists', 60, async () => stage.live('Mysql', 'copy') ?? false);
+    assert.deepEqual(copy.spec.restore, { name: 'db', store: backup.store, beforeGtid: `${UUID}:5` });
+  });
+
+  test('says why its pod cannot start', async (context) => {
+    const { put, plugin, assertClean } = await aServedStage(context, {});
+    await exits(1, plugin('history', 'db', '--image=missing:1'), /cannot start \(ImagePullBackOff\)/);
+    put({
+      apiVersion: 'v1',
+      kind: 'ResourceQuota',
+      metadata: { name: 'few' },
+      spec: { hard: { pods: '1' } },
+    });
+    await exits(1, plugin('history', 'db'), /cannot be created: .*exceeded quota: few/);
+    assertClean();
+  });
+
+  test('restore --before waits until that transaction is archived', async (context) => {
+    const { stage, paths, plugin } = await aServedStage(context, { backup });
+    await exits(1, plugin('restore', 'db', 'copy', '--before='), /GTID of one transaction/);
+    await exits(1, plugin('restore', 'db', 'copy', `--before=${UUID}:5`, '--at=now'), /only one/);
+    await exits(1, plugin('history', 'db', `--before=${UUID}:5`), /takes no --before/);
+    const archiveUpTo = (last: number) => {
+      const status = formatArchiverStatus({
+        history: '',
+        since: '',
+        last: '',
+        at: '',
+        gtids: `${UUID}:1-${last}`,
+      });
+      editObject(
+        stage.cluster,
+        'batch/v1',
+        'CronJob',
+        { ...REF, name: 'db-backup' },
+        { metadata: { annotations: { [ANNOTATION.archived]: status } } },
+      );
+    };
+    archiveUpTo(4);
+    void plugin('restore', 'db', 'copy', `--before=${UUID.toUpperCase()}:5`);
+    await eventually(
+      'it asks again',
+      60,
+      async () => paths.filter((path) => path.includes('cronjobs/db-backup')).length > 1,
+    );
+    assert.equal(stage.live('Mysql', 'copy'), undefined);
+    archiveUpTo(5);
+    const copy = await eventually('the copy exists', 60, async () => stage.live('Mysql', 'copy') ?? false);
+    assert.equal(copy.spec.restore.beforeGtid, `${UUID}:5`);
+  });
+});

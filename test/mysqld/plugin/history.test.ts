@@ -1,0 +1,57 @@
+/** A user finds a mistake with `kubectl mysql history`, and undoes it with the commands that it prints. */
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { delimiter } from 'node:path';
+import { test } from 'node:test';
+import { promisify } from 'node:util';
+import { conditionOf } from '../../../src/api/mysql.ts';
+import { eventually } from '../../support/eventually.ts';
+import { temporaryFolder } from '../../support/folder.ts';
+import { exits, installPlugin } from '../../support/plugin.ts';
+import { MYSQLDUMP } from '../support/installation.ts';
+import { noSite, Site } from '../support/site.ts';
+
+const TABLE = "shop.`Jo's #1 商`";
+
+test('the printed commands bring deleted rows back', {
+  skip: noSite || (!MYSQLDUMP && 'needs mysqldump'),
+}, async () => {
+  await using site = await Site.create();
+  using folder = temporaryFolder();
+  await site.setSecret('s3', { AWS_ACCESS_KEY_ID: 'id', AWS_SECRET_ACCESS_KEY: 'key' });
+  await site.apply('db', {
+    size: 1,
+    backup: { store: { bucket: 'backups', credentialsSecret: 's3' } },
+    podTemplate: { env: [{ name: 'ARCHIVE_EVERY', value: '1' }] },
+  });
+  await eventually(
+    'it is Protected',
+    150,
+    async () => conditionOf((await site.mysql('db')).status, 'Protected')?.status === 'True',
+  );
+  await site.sql('db', [
+    'CREATE DATABASE shop',
+    `CREATE TABLE ${TABLE} (id INT PRIMARY KEY, note TEXT)`,
+    `INSERT INTO ${TABLE} VALUES (1, 'private'), (2, 'private')`,
+    `DELETE FROM ${TABLE}`,
+    `INSERT INTO ${TABLE} VALUES (3, 'later')`,
+  ]);
+
+  const { said } = await exits(
+    0,
+    site.plugin('history', 'db', '--since=1h', '--database=shop', '--kind=delete'),
+  );
+  assert.match(said, /^TIME .*\n.* delete shop\.Jo's #1 商\n\nSearched /);
+  assert.doesNotMatch(said, /private/);
+  assert.doesNotMatch(await site.kubectl(['get', 'jobs']), /history/);
+
+  installPlugin(folder.path);
+  const commands = said.match(/^ {2}kubectl .*/gm) ?? assert.fail(said);
+  const env = { ...process.env, PATH: [folder.path, process.env.PATH].join(delimiter) };
+  await promisify(execFile)('sh', ['-ec', commands.join('\n')], { cwd: folder.path, env, timeout: 240_000 });
+  const rows = await site.sql('db', [`SELECT id FROM ${TABLE} ORDER BY id`]);
+  assert.deepEqual(
+    rows.map(({ id }) => Number(id)),
+    [1, 2],
+  );
+});
