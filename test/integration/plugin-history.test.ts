@@ -1,5 +1,6 @@
 /** The Job of `kubectl mysql history`, and `restore --before`, with a real kubectl and simulated pods. */
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
@@ -176,6 +177,16 @@ describe('kubectl mysql history', { skip: requiresKubectl(), concurrency: 2 }, (
     void plugin('restore', 'db', 'copy', '-f', file, '--before', `${UUID}:5`);
     const copy = await eventually('the copy exists', 60, async () => stage.live('Mysql', 'copy') ?? false);
     assert.deepEqual(copy.spec.restore, { name: 'db', store: backup.store, beforeGtid: `${UUID}:5` });
+  });
+
+  test('cleans up when the reader of its progress has gone', async (context) => {
+    const { plugin, paths, assertClean } = await aServedStage(context, {});
+    const run = plugin('history', 'db');
+    run.catch(() => undefined);
+    run.child.stderr.destroy();
+    assert.deepEqual(await once(run.child, 'exit'), [141, null]);
+    assert.match(paths.join(), /jobs\/db-history/);
+    assertClean();
   });
 
   test('says why its pod cannot start', async (context) => {

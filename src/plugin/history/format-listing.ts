@@ -1,5 +1,6 @@
 /** Formats the transactions that a search has found, and says which periods it has and has not read. */
-import type { Change, History, HistoryGap, HistoryQuery } from '../../api/history.ts';
+import type { Change, History, HistoryEntry, HistoryGap } from '../../api/history.ts';
+import { microsOf, microTimestamp } from '../../api/timestamp.ts';
 import { formatBytes } from '../client/progress.ts';
 import { table } from '../terminal-format.ts';
 import { printable } from './printable.ts';
@@ -13,33 +14,42 @@ export const describeChanges = (changes: readonly Change[]): string =>
 const describeGap = ({ from, to, why }: HistoryGap): string =>
   `Gap${from ? ` from ${from}` : ''}${to ? ` until ${to}` : ''}: ${why}`;
 
-export function formatListing(
-  { transactions, covered, gaps, isTruncated }: History,
-  { limit }: HistoryQuery,
-): string[] {
-  // The changes come last, because their width varies with the number of tables and the script of the names.
-  const rows = transactions.map(({ time, gtid, bytes, changes }) => [
-    time,
-    gtid,
-    bytes < 1_000 ? `${bytes} B` : formatBytes(bytes),
-    describeChanges(changes),
-  ]);
-  const oldest = transactions.at(-1);
+/** How far two pages overlap, because concurrent commits are not logged exactly in the order of their times. */
+const OVERLAP_MICROS = 1_000_000;
+
+function howToSeeOlder(transactions: readonly HistoryEntry[]): string {
+  const timeAt = (index: number): number => microsOf(transactions.at(index)?.time ?? '') ?? 0;
+  const until = timeAt(-1) + OVERLAP_MICROS;
+  const other = until < timeAt(0) ? `set --until-time ${microTimestamp(until)}` : 'narrow the search';
+  return `The list stops at --limit ${transactions.length}. For older transactions, raise it, or ${other}`;
+}
+
+/** The changes come last, because their width varies with the number of tables and the script of the names. */
+const rowOf = ({ time, gtid, bytes, changes, isAmbiguous, isAbandoned }: HistoryEntry): string[] => [
+  time,
+  // The mark touches the GTID, so that `restore --before` refuses a copy of this column.
+  isAmbiguous ? `${gtid}*` : gtid,
+  bytes < 1_000 ? `${bytes} B` : formatBytes(bytes),
+  describeChanges(changes) + (isAbandoned ? ' (not in the present data)' : ''),
+];
+
+export function formatListing({ transactions, covered, gaps, notes = [], isTruncated }: History): string[] {
+  const rows = [['TIME', 'GTID', 'SIZE', 'CHANGES'], ...transactions.map(rowOf)];
   return [
-    ...(oldest
-      ? table([['TIME', 'GTID', 'SIZE', 'CHANGES'], ...rows]).split('\n')
-      : ['No matching transaction was found.']),
+    ...(transactions.length > 0 ? table(rows).split('\n') : ['No matching transaction was found.']),
     '',
+    ...(transactions.some(({ isAmbiguous }) => isAmbiguous)
+      ? [
+          '* Another transaction may have this GTID too. Restore with --at and a time just before it, not with --before.',
+        ]
+      : []),
     ...covered.map(
       ({ source, from, to }) =>
         `Searched ${source === 'bucket' ? 'the bucket' : source} from ${from} to ${to}.`,
     ),
     ...(covered.length === 0 ? ['No binary log of that period was found.'] : []),
     ...gaps.map(describeGap),
-    ...(isTruncated && oldest
-      ? [
-          `The list stops at --limit ${limit}. For older transactions, raise it, or set --until-time ${oldest.time}`,
-        ]
-      : []),
+    ...notes.map((note) => `Note: ${note}`),
+    ...(isTruncated ? [howToSeeOlder(transactions)] : []),
   ];
 }

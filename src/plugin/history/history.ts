@@ -39,7 +39,7 @@ export async function history({
   const found = members ? result : { ...result, gaps: [...unarchivedWrites(source), ...result.gaps] };
   const lines = json
     ? JSON.stringify(found, undefined, 2).split('\n')
-    : [...formatListing(found, query), ...suggestUndo(found, query, source)];
+    : [...formatListing(found), ...suggestUndo(found, query, source)];
   return printResult(lines.map(printable).join('\n'));
 }
 

@@ -26,6 +26,7 @@ export async function runJob(kubectl: Kubectl, job: Named<Job>): Promise<History
         mayExist = !(error instanceof Forbidden);
         throw error;
       });
+    console.error(`The Job ${job.metadata.name} searches the binary log. Ctrl-C stops it.`);
     return await waitForResult(kubectl, { name: job.metadata.name, uid }, signal);
   } catch (error) {
     if (signal.aborted) return Number(signal.reason);

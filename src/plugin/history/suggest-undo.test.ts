@@ -12,7 +12,7 @@ const windowFrom = (firstRecoverabilityPoint: string) => ({
   status: { backup: { firstRecoverabilityPoint } },
 });
 
-function suggestionFor(change: Partial<Change>, fields: object = {}): string[] {
+function suggestionFor(change: Partial<Change>, fields: object = {}, isAmbiguous = false): string[] {
   const mysql = {
     metadata: { name: 'db' },
     spec: { size: 1, backup },
@@ -20,7 +20,7 @@ function suggestionFor(change: Partial<Change>, fields: object = {}): string[] {
     ...fields,
   } as Mysql;
   const changes: Change[] = [{ kind: 'delete', database: 'app', table: 'orders', ...change }];
-  const transactions = [{ gtid: GTID, time: '2026-12-17T12:00:00.000000Z', bytes: 1, changes }];
+  const transactions = [{ gtid: GTID, time: '2026-12-17T12:00:00.000000Z', bytes: 1, changes, isAmbiguous }];
   const kubectl = new Kubectl({ namespace: 'web', context: 'my cluster' });
   return suggestUndo(
     { transactions, covered: [], gaps: [], isTruncated: false },
@@ -59,4 +59,11 @@ test('no restore is suggested where it cannot work', () => {
 test('no copy is suggested of a table that did not exist, or whose name cannot be printed', () => {
   for (const change of [{ verb: 'CREATE TABLE' }, { table: 'a\nb' }])
     assert.match(suggestionFor(change).at(-1) ?? '', /^ {2}kubectl mysql restore/);
+});
+
+test('a transaction whose GTID is ambiguous is undone by its time', () => {
+  assert.match(
+    suggestionFor({}, {}, true).join(),
+    /restore db db-before23 --at 2026-12-17T11:59:59.999999Z /,
+  );
 });

@@ -1,7 +1,7 @@
 /** Builds the commands that undo the newest listed transaction, or explains why no restore can. */
 import type { History, HistoryEntry, HistoryQuery } from '../../api/history.ts';
 import { isArchived, isFollower } from '../../api/mysql.ts';
-import { millisOf } from '../../api/timestamp.ts';
+import { microsOf, microTimestamp, millisOf } from '../../api/timestamp.ts';
 import { quoted } from '../client/kubectl.ts';
 import type { Source } from '../read-source.ts';
 import { describeChanges } from './format-listing.ts';
@@ -30,10 +30,16 @@ export function suggestUndo(
   const restore = [
     '',
     `To restore a new Mysql to just before the newest of these (${describeChanges(changes)}):`,
-    command('restore', name, copy, '--before', gtid, ...(manifest ? [`--filename=${manifest}`] : [])),
+    command(
+      'restore',
+      name,
+      copy,
+      ...recoveryPointBefore(newest),
+      ...(manifest ? [`--filename=${manifest}`] : []),
+    ),
   ];
   const found = tableToCopy(newest, query);
-  if (!found || manifest || isFollower(mysql)) return restore;
+  if (!found || manifest || newest.isAbandoned || isFollower(mysql)) return restore;
   const { database, table } = found;
   return [
     ...restore,
@@ -44,6 +50,13 @@ export function suggestUndo(
     command('import', name, `${copy}.sql`, `--database=${database}`),
   ];
 }
+
+/** A target time is inclusive, so it must be a microsecond before the commit. */
+const recoveryPointBefore = ({ gtid, time, isAmbiguous }: HistoryEntry): readonly string[] =>
+  isAmbiguous ? ['--at', microTimestamp((microsOf(time) ?? 0) - 1)] : ['--before', gtid];
+
+/** Compares names without regard to case, as the search does. */
+const isSameName = (one: string, other: string): boolean => one.toLowerCase() === other.toLowerCase();
 
 function obstacleToRestore({ time }: HistoryEntry, { mysql, manifest }: Source): string | undefined {
   const { name } = mysql.metadata;
@@ -63,8 +76,8 @@ function tableToCopy(
   const [first] = changes.flatMap(({ kind, verb = '', database, table }) => {
     if (!database || !table || database === 'mysql' || /^(CREATE|RENAME)/.test(verb)) return [];
     const isAskedFor =
-      (query.database ?? database) === database &&
-      (query.tables?.includes(table) ?? true) &&
+      isSameName(query.database ?? database, database) &&
+      (query.tables?.some((one) => isSameName(one, table)) ?? true) &&
       (query.kinds?.some((one) => one === kind) ?? true);
     // A name with control characters cannot be printed as a shell would need it.
     return isAskedFor && printable(database + table) === database + table ? [{ database, table }] : [];

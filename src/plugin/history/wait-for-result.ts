@@ -88,7 +88,7 @@ function waitForStart(kubectl: Kubectl, job: CreatedJob, signal: AbortSignal): P
     progress: ({ pod, warning }) => {
       const why =
         pod?.status?.conditions?.find(({ reason }) => reason === 'Unschedulable')?.message ?? warning;
-      return `Waiting for the Job ${job.name} to start${why ? `: ${why}` : '.'}`;
+      return `Waiting for the pod of the search to start${why ? `: ${why}` : '.'}`;
     },
   });
 }

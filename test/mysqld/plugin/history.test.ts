@@ -14,15 +14,15 @@ import { noSite, Site } from '../support/site.ts';
 const TABLE = "shop.`Jo's #1 商`";
 
 test('the printed commands bring deleted rows back', {
-  skip: noSite || (!MYSQLDUMP && 'needs mysqldump'),
+  skip: noSite || (!MYSQLDUMP && 'there is no mysqldump beside mysqld'),
 }, async () => {
+  process.env.ARCHIVE_EVERY = '1';
   await using site = await Site.create();
   using folder = temporaryFolder();
   await site.setSecret('s3', { AWS_ACCESS_KEY_ID: 'id', AWS_SECRET_ACCESS_KEY: 'key' });
   await site.apply('db', {
     size: 1,
     backup: { store: { bucket: 'backups', credentialsSecret: 's3' } },
-    podTemplate: { env: [{ name: 'ARCHIVE_EVERY', value: '1' }] },
   });
   await eventually(
     'it is Protected',

@@ -1,0 +1,35 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { formatListing } from './format-listing.ts';
+
+test('a listing escapes names, marks doubtful GTIDs, and says what it leaves out', () => {
+  const changes = [{ kind: 'ddl', verb: 'DROP TABLE', database: '商', table: 'a\n\x1b[2J\u202e' }] as const;
+  const lines = formatListing({
+    transactions: [
+      { time: '2026-12-17T12:00:00Z', gtid: 'a:2', bytes: 200, changes },
+      {
+        time: '2026-12-17T11:00:00Z',
+        gtid: 'a:1',
+        bytes: 2e6,
+        changes: [],
+        isAmbiguous: true,
+        isAbandoned: true,
+      },
+    ],
+    covered: [{ source: 'bucket', from: 'ten', to: 'noon' }],
+    gaps: [{ to: 'ten', why: 'it was purged' }],
+    notes: ['no member has answered'],
+    isTruncated: true,
+  });
+  assert.deepEqual(lines, [
+    'TIME                   GTID   SIZE     CHANGES',
+    '2026-12-17T12:00:00Z   a:2    200 B    DROP TABLE 商.a\\u000a\\u001b[2J\\u202e',
+    '2026-12-17T11:00:00Z   a:1*   2.0 MB   none (not in the present data)',
+    '',
+    '* Another transaction may have this GTID too. Restore with --at and a time just before it, not with --before.',
+    'Searched the bucket from ten to noon.',
+    'Gap until ten: it was purged',
+    'Note: no member has answered',
+    'The list stops at --limit 2. For older transactions, raise it, or set --until-time 2026-12-17T11:00:01.000000Z',
+  ]);
+});
