@@ -9,8 +9,6 @@ import type { StorageClass } from 'kubernetes-types/storage/v1.d.ts';
 import { NO_DEFAULT_CLASS, NO_DEFAULT_CLASS_REMEDY } from '../api/missing-storage-class.ts';
 import { nextRun } from '../backup/status/next-cron-run.ts';
 import { CommandError, type Kubectl, Missing } from './client/kubectl.ts';
-import { defaultClassOf } from './default-storage-class.ts';
-import { DATABASE_RESOURCE, NO_DATABASE_CRD } from './list-mysql-databases.ts';
 import {
   type Mode,
   modeOf,
@@ -18,9 +16,11 @@ import {
   readinessOf,
   readWorkloads,
   whyNoMode,
-} from './operator-mode.ts';
+} from './client/operator-mode.ts';
+import type { Paint } from './client/terminal-format.ts';
+import { defaultClassOf } from './default-storage-class.ts';
+import { DATABASE_RESOURCE, NO_DATABASE_CRD } from './list-mysql-databases.ts';
 import { listed } from './production-check-inputs.ts';
-import type { Paint } from './terminal-format.ts';
 
 const RESYNC = 'mysql-operator-resync';
 const RESTART_ADAPTER = 'kubectl delete pod -l eventing.knative.dev/sourceName=mysql-operator';

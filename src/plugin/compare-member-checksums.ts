@@ -11,7 +11,7 @@ import { CommandError, type Kubectl } from './client/kubectl.ts';
 import { countWithNoun, withProgress } from './client/progress.ts';
 import { ReopeningSession } from './client/reopening-session.ts';
 import { primaryOf } from './client/sql-session.ts';
-import { table as layout } from './terminal-format.ts';
+import { table as layout } from './client/terminal-format.ts';
 
 /** The row count and checksum of one table on one member. Both are absent if the member lacks the table. */
 interface MemberChecksum {

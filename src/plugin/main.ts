@@ -5,8 +5,8 @@
  */
 import { parseArgs } from 'node:util';
 import { CommandError, Kubectl } from './client/kubectl.ts';
+import { table } from './client/terminal-format.ts';
 import { SUBCOMMANDS } from './subcommands.ts';
-import { table } from './terminal-format.ts';
 
 const HELP = `kubectl mysql VERB [options]
 

@@ -1,6 +1,7 @@
 /** Formats the findings of `kubectl mysql check NAME` as a table. */
+
+import { type Paint, table } from './client/terminal-format.ts';
 import type { Finding } from './production-checks.ts';
-import { type Paint, table } from './terminal-format.ts';
 
 const COLOUR = { ok: 'green', no: 'red', unknown: 'bold' } as const;
 

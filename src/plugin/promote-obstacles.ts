@@ -11,7 +11,7 @@ import {
 import { conditionOf, type Mysql } from '../api/mysql.ts';
 import { NOT_COMPARED, restoreName } from '../api/object-names-labels-and-ports.ts';
 import type { State } from '../api/reasons.ts';
-import { stateMessageOf } from './poll-until-done.ts';
+import { stateMessageOf } from './client/poll-until-done.ts';
 
 /** Adds the user's namespace and context to a command. */
 type AddKubectlOptions = (command: string) => string;

@@ -8,7 +8,7 @@ import { acceptedDifferences, isToBePromoted, remarksAfterPromotion } from '../a
 import { conditionOf, isPromoted, type Mysql } from '../api/mysql.ts';
 import { ANNOTATION, NOT_COMPARED } from '../api/object-names-labels-and-ports.ts';
 import { CommandError, type Kubectl } from './client/kubectl.ts';
-import { stateMessageOf, waitFor } from './poll-until-done.ts';
+import { stateMessageOf, waitFor } from './client/poll-until-done.ts';
 import {
   isGenerationObserved,
   obstacleInComparison,

@@ -4,10 +4,10 @@ import { conditionOf, type Mysql, type MysqlSpec } from '../api/mysql.ts';
 import { LABEL } from '../api/object-names-labels-and-ports.ts';
 import { isSingleGtid } from '../mysql/gtid.ts';
 import { CommandError } from './client/kubectl.ts';
+import { JOB_DEADLINE_SECONDS, stateMessageOf, waitFor } from './client/poll-until-done.ts';
+import { readSource } from './client/read-source.ts';
 import { copyResources } from './copy-resources.ts';
 import { type Invocation, printResult, refuseExtraArguments } from './invocation.ts';
-import { JOB_DEADLINE_SECONDS, stateMessageOf, waitFor } from './poll-until-done.ts';
-import { readSource } from './read-source.ts';
 import { waitForArchive, waitForTransaction } from './wait-for-archive.ts';
 
 /**

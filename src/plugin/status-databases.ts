@@ -2,8 +2,8 @@
 import { currentReadyCondition } from '../api/database.ts';
 import type { Mysql } from '../api/mysql.ts';
 import { refKey } from '../api/object-names-labels-and-ports.ts';
+import type { Paint } from './client/terminal-format.ts';
 import type { Databases } from './list-mysql-databases.ts';
-import type { Paint } from './terminal-format.ts';
 
 const MAX_LISTED = 10;
 

@@ -7,7 +7,7 @@ import type { Mysql } from '../api/mysql.ts';
 import { LABEL, POOLER_CONTAINER } from '../api/object-names-labels-and-ports.ts';
 import { PIN_REASONS, type PoolerReport, WAIT_CAUSES } from '../api/pooler-report.ts';
 import { CommandError, type Kubectl } from './client/kubectl.ts';
-import type { Paint } from './terminal-format.ts';
+import type { Paint } from './client/terminal-format.ts';
 
 type Counts = Readonly<Record<string, number>>;
 

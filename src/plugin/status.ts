@@ -3,10 +3,10 @@ import type { Event } from 'kubernetes-types/core/v1.d.ts';
 import { conditionOf, type Mysql, type MysqlStatus } from '../api/mysql.ts';
 import { traitsOf } from '../api/state-traits.ts';
 import { CommandError, Forbidden, type Kubectl } from './client/kubectl.ts';
+import { age, type Paint, table } from './client/terminal-format.ts';
 import { findingLines } from './promote-obstacles.ts';
 import { type DatabaseSummary, databaseLines } from './status-databases.ts';
 import { type PoolerUsage, usageLines } from './status-pooler.ts';
-import { age, type Paint, table } from './terminal-format.ts';
 
 const MAX_EVENTS = 8;
 

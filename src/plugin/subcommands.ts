@@ -8,14 +8,15 @@ import { backupName, parsePodName, podName } from '../api/object-names-labels-an
 import type { QueryLog } from '../mysql/config/query-log-limits.ts';
 import { check } from './check-operator.ts';
 import { CommandError, type Kubectl, Missing } from './client/kubectl.ts';
+import { JOB_DEADLINE_SECONDS, stateMessageOf, waitFor } from './client/poll-until-done.ts';
 import { CLIENT_WRAPPER } from './client/sql-session.ts';
+import { paintFor, table } from './client/terminal-format.ts';
 import { compareMembers, describeComparison } from './compare-member-checksums.ts';
 import { exportDump } from './dump/export/export.ts';
 import { importDump } from './dump/import/import.ts';
-import { history } from './history/history.ts';
+import { history } from './history.ts';
 import { type Invocation, printResult, refuseExtraArguments, required } from './invocation.ts';
 import { databasesOf } from './list-mysql-databases.ts';
-import { JOB_DEADLINE_SECONDS, stateMessageOf, waitFor } from './poll-until-done.ts';
 import { printQueryLog } from './print-query-log.ts';
 import { productionFacts } from './production-check-inputs.ts';
 import { describeFindings } from './production-check-output.ts';
@@ -28,7 +29,6 @@ import { databaseSummary } from './status-databases.ts';
 import { readPoolerUsage } from './status-pooler.ts';
 import { suggestNextCommand } from './suggest-next-command.ts';
 import { archive, collectSupportReport } from './support-report.ts';
-import { paintFor, table } from './terminal-format.ts';
 import { ensureAwake } from './wake.ts';
 
 export interface Subcommand {

@@ -12,8 +12,8 @@ import type { Mysql } from '../api/mysql.ts';
 import { AGENT_CONTAINER, LABEL, SERVER_CONTAINER } from '../api/object-names-labels-and-ports.ts';
 import { messageOf } from '../util/error-message.ts';
 import { CommandError, Forbidden, type Kubectl } from './client/kubectl.ts';
+import { OPERATOR_NAMESPACE } from './client/operator-mode.ts';
 import { DATABASE_RESOURCE, databasesOf } from './list-mysql-databases.ts';
-import { OPERATOR_NAMESPACE } from './operator-mode.ts';
 import { shareableLog, withRedactedMessages } from './redact-logs.ts';
 
 /**

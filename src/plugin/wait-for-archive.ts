@@ -10,7 +10,7 @@ import { millisOf } from '../api/timestamp.ts';
 import { archiverStatusOn } from '../backup/status/archiver-status.ts';
 import { contains, parseGtidSet } from '../mysql/gtid.ts';
 import { CommandError, type Kubectl } from './client/kubectl.ts';
-import { waitFor } from './poll-until-done.ts';
+import { waitFor } from './client/poll-until-done.ts';
 
 /**
  * The longest time that a healthy archiver takes to upload a transaction. The wait ends after this time,

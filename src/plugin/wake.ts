@@ -5,7 +5,7 @@
 import type { Mysql } from '../api/mysql.ts';
 import { ANNOTATION } from '../api/object-names-labels-and-ports.ts';
 import type { Kubectl } from './client/kubectl.ts';
-import { stateMessageOf, waitFor } from './poll-until-done.ts';
+import { stateMessageOf, waitFor } from './client/poll-until-done.ts';
 
 export async function ensureAwake(kubectl: Kubectl, name: string): Promise<Mysql> {
   const read = (): Promise<Mysql> => kubectl.json<Mysql>('get', 'mysql', name);

@@ -26,7 +26,7 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
   'backup/store': '',
   'backup/status': 'api kubernetes mysql',
   'backup/repository': 'api mysql backup/store',
-  'backup/job': 'api backup/store backup/status backup/repository',
+  'backup/job': 'api mysql backup/store backup/status backup/repository',
   'backup/full': 'api mysql backup/store backup/status backup/repository backup/job backup/restore',
   'backup/compare': 'api mysql private-server backup/status backup/job backup/full',
   'backup/restore': 'api mysql backup/store backup/status backup/repository backup/job',

@@ -9,8 +9,8 @@ import { backupName } from '../../api/object-names-labels-and-ports.ts';
 import type { PodDefaults } from '../../controller/desired/operator-settings-types.ts';
 import { MYSQL_IDS } from '../../controller/desired/pod-security.ts';
 import { CommandError, type Kubectl, Missing } from '../client/kubectl.ts';
-import { OPERATOR_NAMESPACE, readWorkloads } from '../operator-mode.ts';
-import type { Source } from '../read-source.ts';
+import { OPERATOR_NAMESPACE, readWorkloads } from '../client/operator-mode.ts';
+import type { Source } from '../client/read-source.ts';
 
 export interface Installation {
   readonly image: string;

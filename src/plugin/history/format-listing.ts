@@ -2,7 +2,7 @@
 import type { Change, History, HistoryEntry, HistoryGap } from '../../api/history.ts';
 import { microsOf, microTimestamp } from '../../api/timestamp.ts';
 import { formatBytes } from '../client/progress.ts';
-import { table } from '../terminal-format.ts';
+import { table } from '../client/terminal-format.ts';
 import { printable } from './printable.ts';
 
 const describeChange = ({ kind, verb, database, table: name, object }: Change): string =>
@@ -14,7 +14,7 @@ export const describeChanges = (changes: readonly Change[]): string =>
 const describeGap = ({ from, to, why }: HistoryGap): string =>
   `Gap${from ? ` from ${from}` : ''}${to ? ` until ${to}` : ''}: ${why}`;
 
-/** How far two pages overlap, because concurrent commits are not logged exactly in the order of their times. */
+/** How far two pages overlap, because concurrent commits are not logged exactly in order of time. */
 const OVERLAP_MICROS = 1_000_000;
 
 function howToSeeOlder(transactions: readonly HistoryEntry[]): string {
@@ -24,7 +24,7 @@ function howToSeeOlder(transactions: readonly HistoryEntry[]): string {
   return `The list stops at --limit ${transactions.length}. For older transactions, raise it, or ${other}`;
 }
 
-/** The changes come last, because their width varies with the number of tables and the script of the names. */
+/** The changes come last, because their width varies with the number and the script of the names. */
 const rowOf = ({ time, gtid, bytes, changes, isAmbiguous, isAbandoned }: HistoryEntry): string[] => [
   time,
   // The mark touches the GTID, so that `restore --before` refuses a copy of this column.

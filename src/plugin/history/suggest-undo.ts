@@ -3,7 +3,7 @@ import type { History, HistoryEntry, HistoryQuery } from '../../api/history.ts';
 import { isArchived, isFollower } from '../../api/mysql.ts';
 import { microsOf, microTimestamp, millisOf } from '../../api/timestamp.ts';
 import { quoted } from '../client/kubectl.ts';
-import type { Source } from '../read-source.ts';
+import type { Source } from '../client/read-source.ts';
 import { describeChanges } from './format-listing.ts';
 import { printable } from './printable.ts';
 
@@ -29,6 +29,11 @@ export function suggestUndo(
     `  kubectl mysql ${words.map(quoted).join(' ')}${kubectl.typed('')}`;
   const restore = [
     '',
+    ...(manifest
+      ? [
+          `The recovery window of the deleted ${name} is unknown. A restore needs a backup from before its target.`,
+        ]
+      : []),
     `To restore a new Mysql to just before the newest of these (${describeChanges(changes)}):`,
     command(
       'restore',

@@ -3,20 +3,18 @@
  * credentials nor any row reach the user's machine.
  */
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
-import type { HistoryGap } from '../../api/history.ts';
-import type { Live } from '../../api/kubernetes-object.ts';
-import { conditionOf, isArchived } from '../../api/mysql.ts';
-import { LABEL } from '../../api/object-names-labels-and-ports.ts';
-import { CommandError } from '../client/kubectl.ts';
-import { type Invocation, printResult, refuseExtraArguments, required } from '../invocation.ts';
-import { readSource, type Source } from '../read-source.ts';
-import { historyJob } from './build-job.ts';
-import { findInstallation } from './find-installation.ts';
-import { formatListing } from './format-listing.ts';
-import { parseQuery } from './parse-query.ts';
-import { printable } from './printable.ts';
-import { runJob } from './run-job.ts';
-import { suggestUndo } from './suggest-undo.ts';
+import type { Live } from '../api/kubernetes-object.ts';
+import { LABEL } from '../api/object-names-labels-and-ports.ts';
+import { CommandError } from './client/kubectl.ts';
+import { readSource, type Source } from './client/read-source.ts';
+import { historyJob } from './history/build-job.ts';
+import { findInstallation } from './history/find-installation.ts';
+import { formatListing } from './history/format-listing.ts';
+import { parseQuery } from './history/parse-query.ts';
+import { printable } from './history/printable.ts';
+import { runJob } from './history/run-job.ts';
+import { suggestUndo } from './history/suggest-undo.ts';
+import { type Invocation, printResult, refuseExtraArguments, required } from './invocation.ts';
 
 export async function history({
   kubectl,
@@ -34,9 +32,8 @@ export async function history({
   const source = await readSource(kubectl, required(name, 'the name of the Mysql'), manifest);
   const members = await membersOf(source);
   const installation = await findInstallation(source, members ?? [], image);
-  const result = await runJob(source.kubectl, historyJob(source.mysql, members, installation, query));
-  if (typeof result === 'number') return result;
-  const found = members ? result : { ...result, gaps: [...unarchivedWrites(source), ...result.gaps] };
+  const found = await runJob(source.kubectl, historyJob(source.mysql, members, installation, query));
+  if (typeof found === 'number') return found;
   const lines = json
     ? JSON.stringify(found, undefined, 2).split('\n')
     : [...formatListing(found), ...suggestUndo(found, query, source)];
@@ -68,17 +65,4 @@ async function membersOf({ kubectl, mysql, manifest }: Source): Promise<readonly
   throw new CommandError(
     `${name} has no running member and no spec.backup, so its binary log cannot be read. ${remedy}`,
   );
-}
-
-/** Returns a gap if a stopped Mysql may have writes that the bucket lacks, which the Job cannot know. */
-function unarchivedWrites({ mysql, manifest }: Source): HistoryGap[] {
-  const gap = (cause: string): HistoryGap[] => [
-    { why: `the bucket may lack the last writes of ${mysql.metadata.name}, ${cause}` },
-  ];
-  if (!isArchived(mysql)) return gap('because spec.backup.continuous is false');
-  if (manifest) return gap('if it was deleted before they were archived');
-  const protection = conditionOf(mysql.status, 'Protected');
-  return protection?.status === 'True'
-    ? []
-    : gap(`which is not Protected (${protection?.reason ?? 'Unknown'})`);
 }

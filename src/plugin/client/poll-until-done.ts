@@ -1,7 +1,7 @@
 /** Polls the Kubernetes API until a condition holds, and prints progress messages meanwhile. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { conditionOf, type Mysql } from '../api/mysql.ts';
-import { CommandError, Forbidden, Missing } from './client/kubectl.ts';
+import { conditionOf, type Mysql } from '../../api/mysql.ts';
+import { CommandError, Forbidden, Missing } from './kubectl.ts';
 
 /** The pause between two polls. */
 const POLL_INTERVAL_MS = 1_000;

@@ -1,7 +1,7 @@
 /** Reads the Mysql that `history` or `restore` works on, from the cluster or from a saved manifest. */
-import type { Mysql } from '../api/mysql.ts';
-import { KIND } from '../api/object-names-labels-and-ports.ts';
-import { CommandError, type Kubectl, Missing } from './client/kubectl.ts';
+import type { Mysql } from '../../api/mysql.ts';
+import { KIND } from '../../api/object-names-labels-and-ports.ts';
+import { CommandError, type Kubectl, Missing } from './kubectl.ts';
 
 export interface Source {
   readonly mysql: Mysql;
@@ -27,7 +27,7 @@ export async function readSource(
 
 async function readDeleted(client: Kubectl, name: string, manifest: string): Promise<Source> {
   if (manifest === '' || manifest === '-') throw new CommandError('-f takes the name of a file');
-  // This dry run creates nothing. kubectl parses the YAML, fills in the namespace and prints a line per object.
+  // In this dry run, kubectl parses the YAML, fills in the namespace and prints a line per object.
   const dryRun = ['create', '--dry-run=client', '--validate=false', `--filename=${manifest}`];
   const lines = await client.text([...dryRun, '-o', 'jsonpath={@}{"\\n"}']);
   const [saved, other] = lines

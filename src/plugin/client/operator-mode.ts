@@ -3,7 +3,7 @@
  * Only the operator's own objects tell the mode, because a cluster may have Knative for other purposes.
  */
 import type { PodTemplateSpec } from 'kubernetes-types/core/v1.d.ts';
-import { CommandError, type Kubectl, lacksKind } from './client/kubectl.ts';
+import { CommandError, type Kubectl, lacksKind } from './kubectl.ts';
 
 export const OPERATOR_NAMESPACE = 'mysql-operator';
 
