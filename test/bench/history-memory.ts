@@ -12,6 +12,7 @@ import { storeFrom } from '../../src/backup/store/from-env.ts';
 import { HEADER, isTransaction, LENGTH_AT, MAGIC } from '../../src/mysql/binlog/event-format.ts';
 import { CHECKSUM_BYTES } from '../../src/mysql/binlog/event-splitter.ts';
 import { transactionIn } from '../../src/mysql/binlog/gtid-event.ts';
+import { NODE_OPTIONS } from '../../src/plugin/history/build-job.ts';
 import { bundles } from '../mysqld/support/bundles.ts';
 import { BackupBench } from '../support/backup-job.ts';
 import { archived, TIMELINE } from '../support/log-segment.ts';
@@ -63,7 +64,7 @@ export async function searchMemory(path: string, sizes: readonly number[]) {
     const { stdout, stderr } = await promisify(execFile)(
       process.execPath,
       ['--require', bench.path('status.cjs'), join(programs.path, 'backup.cjs'), 'history'],
-      { env: { ...bench.env, HISTORY_QUERY } },
+      { env: { ...bench.env, HISTORY_QUERY, NODE_OPTIONS } },
     );
     const { end } = JSON.parse(stdout.trim().split('\n').at(-1) ?? '');
     // Without a member, the time after the last segment is a gap. Any other means that a segment was not read.

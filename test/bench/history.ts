@@ -11,13 +11,15 @@ import { INSTALLED, MYSQLBINLOG } from '../mysqld/support/installation.ts';
 import { binlogFilesOf, noMysqlbinlog } from '../mysqld/support/mysqlbinlog.ts';
 import type { Pod } from '../mysqld/support/pod.ts';
 import { searchMemory } from './history-memory.ts';
+import { inTurns } from './pooler/turns.ts';
 
 const HELP = `npm run bench:history -- [options]
 
-A real server writes three logs, which our scan and mysqlbinlog then read. "speedup" is mysqlbinlog's time divided by ours.
+A real server writes three logs, which our scan and mysqlbinlog then read. "speedup" is mysqlbinlog's time divided by ours,
+as the median of three turns.
 mysqlbinlog runs with its defaults, and writes to /dev/null. "speedupWithoutRows" is against --base64-output=DECODE-ROWS, which prints no rows.
   mixed        19 of 20 transactions update one small row, and the other updates 100 rows of 1 kB
-  tiny         only the small transactions, a fiftieth of the size, read ten times
+  tiny         only the small transactions, a fiftieth of the size
   compressed   the same with binlog_transaction_compression
 Then "backup history" searches a bucket that repeats the mixed log, at that size and at ten times that size. This needs Linux.
 
@@ -82,19 +84,30 @@ async function compare(files: readonly string[]) {
       ]),
     );
   let transactions = 0;
-  const seconds = await secondsOf(async () => {
+  const ours = async () => {
+    transactions = 0;
     for (const file of files)
       await summarizeTransactions(chunksOf(file), ({ changes }) => {
         assert.equal(changes.length, 1);
         transactions += 1;
       });
-  });
+  };
+  const megabytes = sizeOf(files) / 1e6;
+  // The round that warms up also fills the page cache, for which the first reader would otherwise pay alone.
+  const { perSecond, ratio } = await inTurns(
+    { rounds: 3, tell: console.error },
+    {
+      ours: async () => megabytes / (await secondsOf(ours)),
+      theirs: async () => megabytes / (await theirs()),
+      withoutRows: async () => megabytes / (await theirs('--base64-output=DECODE-ROWS')),
+    },
+  );
   return {
-    megabytes: rounded(sizeOf(files) / 1e6),
+    megabytes: rounded(megabytes),
     transactions,
-    seconds: rounded(seconds),
-    speedup: rounded((await theirs()) / seconds),
-    speedupWithoutRows: rounded((await theirs('--base64-output=DECODE-ROWS')) / seconds),
+    megabytesPerSecond: perSecond('ours'),
+    speedup: ratio('ours', 'theirs').median,
+    speedupWithoutRows: ratio('ours', 'withoutRows').median,
   };
 }
 
@@ -113,13 +126,12 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
     'CALL app.work(1000, FALSE)',
   );
   await pod.stop();
-  const tenTimes = (files: readonly string[]) => Array.from({ length: 10 }, () => files).flat();
   console.log(
     JSON.stringify({
       version: INSTALLED?.version,
       mixed: await compare(mixed),
-      tiny: await compare(tenTimes(tiny)),
-      compressed: await compare(tenTimes(compressed)),
+      tiny: await compare(tiny),
+      compressed: await compare(compressed),
       memory: await searchMemory(mixed[0] ?? assert.fail(), [bytes, 10 * bytes]),
     }),
   );

@@ -6,6 +6,7 @@ import { kubectl } from '../e2e/support/kubectl.ts';
 import { NAMESPACE } from '../e2e/support/names.ts';
 import { nodeNames, onlyOn } from '../e2e/support/nodes.ts';
 import { install, WORK } from '../e2e/support/operator.ts';
+import { lightMysql } from '../e2e/support/samples.ts';
 import { power } from '../e2e/support/tools.ts';
 import { spreadOf } from '../support/spread.ts';
 import { eventToFirstWrite } from './first-write.ts';
@@ -28,13 +29,15 @@ async function loseNodeOf(at: E2eTest, deployments: readonly string[]) {
   }
   await using undo = new AsyncDisposableStack();
   undo.use(await onlyOn([home]));
-  // This event leaves the watcher with a connection to the pod that is about to be lost.
-  await eventToFirstWrite(at.namespace);
   undo.defer(async () => void (await power.run('on', victim)));
   await power.run('off', victim);
   const [noticedSeconds, reconcilesSeconds] = await Promise.all([
     secondsOf(() => kubectl('wait', 'node', victim, '--for=condition=Ready=Unknown', '--timeout=120s')),
-    secondsOf(() => eventToFirstWrite(at.namespace)),
+    secondsOf(async () => {
+      const name = `after-loss-${deployments.length}`;
+      await at.apply(lightMysql(name));
+      await at.kubectl('wait', '--for=create', `statefulset/${name}`, '--timeout=180s');
+    }),
   ]);
   return { deployments, noticedSeconds, reconcilesSeconds };
 }

@@ -17,6 +17,8 @@ export const CONTAINER = 'history';
 /** The deadline and the time to live remove the Job of a plugin that was killed. */
 export const DEADLINE_SECONDS = 3_600;
 const TTL_SECONDS = 300;
+/** The young generation is limited, because V8 would keep enlarging it during a long search. */
+export const NODE_OPTIONS = '--max-old-space-size=160 --max-semi-space-size=2';
 
 /** `members` are the pods of the Mysql, or undefined if only the bucket is to be read. */
 export function historyJob(
@@ -31,6 +33,7 @@ export function historyJob(
     // Escape dollar signs, because the kubelet would expand `$(NAME)` and `$$` in a table's name.
     { name: 'HISTORY_QUERY', value: JSON.stringify(query).replaceAll('$', '\\u0024') },
     { name: 'DONORS', value: members ? addressesOf(mysql, members) : '' },
+    { name: 'NODE_OPTIONS', value: NODE_OPTIONS },
     ...proxy,
   ];
   const steps = [{ name: CONTAINER, of: 'operator', run: 'history', env }] as const;
