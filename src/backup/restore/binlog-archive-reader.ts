@@ -11,7 +11,7 @@ import { decryptingKey, type Key } from '../repository/encryption.ts';
 import type { Segment } from '../repository/index-of-one-segment.ts';
 import type { Manifest } from '../repository/manifest.ts';
 import { LOG_OVERLAP_MS } from '../repository/prune.ts';
-import { type Cutoff, isAfterCutoff } from './cutoff.ts';
+import { type Cutoff, isAfterCutoff, isGtidInSet } from './cutoff.ts';
 import { type Chain, chainFrom } from './segment-chain.ts';
 import { orUnusable, type Unusables } from './unusable-error.ts';
 
@@ -28,6 +28,13 @@ const DONOR_LAG_MS = 3_600_000;
  * the later segments show which sequence was continued.
  */
 const CHAIN_SETTLE_MS = 5 * 60_000;
+
+/** A chain of segments that began after a gap in the archive, or after a rollback of the volumes. */
+export interface LaterChain {
+  readonly since: string;
+  /** The segment in which the GTID in question names another, later transaction, if there is one. */
+  readonly reusedIn?: Segment;
+}
 
 /** Reads a Mysql's binlog archive for a restore. Methods that access the store throw StoreError. */
 export class ArchiveReader {
@@ -58,6 +65,35 @@ export class ArchiveReader {
     // for a while.
     const reached = chain.reached && Math.min(chain.reached, timelineStart * 1_000 - 1);
     return { ...chain, reached, end: { is: 'gap', why, isKnown: true } };
+  }
+
+  /**
+   * Looks for a second transaction with the GTID `gtid`, which the segment `own` has, in the newest chain of
+   * the timeline. Resolves with undefined if no chain is newer than that of `own`. A GTID that was reused
+   * before archiving resumed is in no segment, so it is not found.
+   */
+  async laterChain(own: Segment, gtid: string): Promise<LaterChain | undefined> {
+    const { signal } = this.#job;
+    let since: string | undefined;
+    try {
+      since = (await this.#catalogue.newest(own.history, new Date(own.last), signal))?.since;
+      if (since === undefined || Date.parse(since) <= Date.parse(own.since)) return undefined;
+      const from = new Date(Date.parse(since) - CHAIN_SETTLE_MS);
+      for await (const segment of this.#catalogue.segments(own.history, from, signal)) {
+        if (segment.since !== since) continue;
+        if (isGtidInSet(gtid, parseGtidSet(segment.before))) break;
+        // Two chains can also hold the same transaction, but then the periods of its segments overlap.
+        if (
+          isGtidInSet(gtid, parseGtidSet(segment.added)) &&
+          Date.parse(segment.first) > Date.parse(own.last)
+        )
+          return { since, reusedIn: segment };
+      }
+    } catch (error) {
+      // A damaged index after the cutoff must not prevent a restore.
+      if (!(error instanceof Permanent)) throw error;
+    }
+    return since === undefined ? undefined : { since };
   }
 
   /**

@@ -16,6 +16,7 @@ import {
   noBackups,
   noSuchBackup,
   noSuchTransaction,
+  reusedGtid,
   tooEarly,
   tooLate,
 } from './recovery-target-errors.ts';
@@ -37,6 +38,11 @@ export interface RestorePlan {
    * replayed log.
    */
   readonly changedBefore?: string;
+  /**
+   * When the archive began anew, if that was after the transaction spec.restore.beforeGtid. The restore then
+   * warns, because a transaction in the gap may have reused the GTID.
+   */
+  readonly laterGapAt?: string;
 }
 
 /** The longest time that a backup can take, in milliseconds, which is its Job's deadline. */
@@ -184,11 +190,25 @@ async function upTo(cutoff: Cutoff, { place, runs, read, log, unusable }: Bucket
   const later = next && backup.settings && segments.length > 0 ? await unlessDamaged(read(next)) : undefined;
   return {
     ...(later && hasOtherSettings(backup, later) && { changedBefore: later.name }),
+    ...(await checkGtidReuse(cutoff, chain, log)),
     backup,
     segments,
     cutoff,
     isShort: 'until' in cutoff && cutoff.until < EVERYTHING.until && end.is === 'last',
   };
+}
+
+/** Throws Permanent if the archive shows that the cutoff's GTID names two transactions. */
+async function checkGtidReuse(
+  cutoff: Cutoff,
+  { segments }: Chain,
+  log: ArchiveReader,
+): Promise<Pick<RestorePlan, 'laterGapAt'>> {
+  const last = segments.at(-1);
+  if (!last || !('before' in cutoff)) return {};
+  const later = await log.laterChain(last, cutoff.before);
+  if (later?.reusedIn) throw reusedGtid(cutoff, last, later.reusedIn);
+  return later ? { laterGapAt: later.since } : {};
 }
 
 const hasOtherSettings = (backup: Manifest, later: Manifest): boolean =>
@@ -248,7 +268,7 @@ export async function newestBefore<
  * warnings.
  */
 export function describeRestore(
-  { backup, isShort, changedBefore }: Pick<RestorePlan, 'backup' | 'isShort' | 'changedBefore'>,
+  { backup, isShort, changedBefore, laterGapAt }: Omit<RestorePlan, 'segments' | 'cutoff'>,
   { last, isOver, isDoubtful }: Selection,
 ): string {
   const log = last === undefined ? '' : `, and the binary log up to the commit of ${microTimestamp(last)}`;
@@ -259,5 +279,8 @@ export function describeRestore(
   const settings = changedBefore
     ? ` The time zone or another setting changed before backup ${changedBefore}: DDL after that change may have given other values here.`
     : '';
-  return `Restored backup ${backup.name}, of ${backup.time}${log}.${short}${doubt}${settings}`;
+  const reuse = laterGapAt
+    ? ` The archive began anew at ${laterGapAt}. If the volumes were rolled back then, a later transaction may have the same GTID: check the restored time.`
+    : '';
+  return `Restored backup ${backup.name}, of ${backup.time}${log}.${short}${doubt}${settings}${reuse}`;
 }

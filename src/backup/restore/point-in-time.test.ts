@@ -409,6 +409,32 @@ describe('a restore to before a transaction', () => {
     await archived(bench.job(), binlogOf(), { history: timeline, since: moment('14:31:00') });
     await refused(bench, before(13), /a new timeline began at 2026-12-17T14:30:00Z/);
   });
+
+  test('is refused when its GTID was reused after a rollback of the volumes, and warns when it may have been', async () => {
+    await using bench = await BackupBench.create();
+    await aDay(bench);
+    assert.doesNotMatch((await fetched(bench, before(13))).message, /began anew/);
+    const archive = archiveAfter(bench, 12, '15:00:00');
+    await archive([written(13, '15:01:00')]);
+    const words = /names two transactions, .*T14:03:00.* and .*T15:01:00.*: set spec\.restore\.targetTime/;
+    await refused(bench, before(13), words);
+    assert.deepEqual((await fetched(bench, before(14))).log, [10, 11, 12, 13]);
+    await backUp(bench, '15:02:00', 13);
+    const newest = await archive([written(14, '15:03:00')]);
+    await refused(bench, before(13), words);
+    assert.deepEqual((await fetched(bench, to('14:03:00.000499'))).log, [10, 11, 12]);
+    assert.equal((await fetched(bench, before(14))).table, 'data of 15:02:00');
+    assert.match((await fetched(bench, before(12))).message, /began anew at .*T15:00:00Z.* the same GTID/);
+    await bench.fake.storage.write(indexOf(newest), Readable.from(['{}']));
+    assert.deepEqual((await fetched(bench, before(12))).log, [10, 11]);
+  });
+
+  test('is not refused when a later chain holds the same transaction again', async () => {
+    await using bench = await BackupBench.create();
+    await aDay(bench);
+    await archiveAfter(bench, 16, '14:08:00')([written(17, '14:07:00.000500'), written(18, '14:09:00')]);
+    assert.equal((await fetched(bench, before(17))).log.at(-1), 16);
+  });
 });
 
 describe('a restore past a transaction that is unsafe to replay', () => {

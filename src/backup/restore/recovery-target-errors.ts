@@ -9,6 +9,7 @@ import { describeUnsafeTransaction, type UnsafeTransaction } from '../../mysql/b
 import { withoutMarkers } from '../../mysql/group/timeline-marker-gtids.ts';
 import type { GtidSet } from '../../mysql/gtid.ts';
 import type { BackupJobSettings } from '../job/settings.ts';
+import type { Segment } from '../repository/index-of-one-segment.ts';
 import type { Manifest } from '../repository/manifest.ts';
 import type { Cutoff } from './cutoff.ts';
 import type { Chain } from './segment-chain.ts';
@@ -94,6 +95,13 @@ export const notInLog = (cutoff: Cutoff, { name }: Backup, unsafe: UnsafeTransac
 export const noSuchTransaction = (gtid: string, { name }: Backup, { have }: Chain): Permanent =>
   new Permanent(
     `the log after backup ${name} has no transaction ${gtid}: correct spec.restore.beforeGtid. In the bucket are ${summarizeGtids(withoutMarkers(have))}`,
+  );
+
+/** The error for a GTID that names one transaction in the segment `lost`, and another in `later`. */
+export const reusedGtid = (cutoff: Cutoff, lost: Segment, later: Segment): Permanent =>
+  new Permanent(
+    `${asked(cutoff)} names two transactions, because the volumes were rolled back between ${lost.last} and ${later.first}: ` +
+      'set spec.restore.targetTime instead, to just before the one that you mean. kubectl mysql history lists their times',
   );
 
 /**
