@@ -19,7 +19,7 @@ const LOOKAHEAD = 8;
 /** The stored size up to which a segment is downloaded before its turn. */
 const MAX_PREFETCH_BYTES = 1024 * 1024;
 const HOUR_MS = 3_600_000;
-/** The period that one listing spans grows until it has this many segments. */
+/** Each listing of the store spans a longer period than the last, until one returns this many segments. */
 const NAMES_PER_LISTING = 1_000;
 
 /** A segment's index, or the reason why it cannot be read. */

@@ -122,8 +122,9 @@ export class Coverage {
   }
 
   /**
-   * Returns the end of a gap before the oldest part so far. That is the part's first commit, unless so early
-   * a time would hide the gap: a replayed transaction keeps its old commit time.
+   * Returns the end of a gap before the oldest part so far. That is normally the part's first commit. It is
+   * the part's creation if that precedes the requested period, or if the first commit is so early that it
+   * would hide the gap, because a replayed transaction keeps its old commit time.
    */
   #endOfGap(from: number): number {
     const { first, begun } = this.#edge;

@@ -3,11 +3,12 @@
  * keeps a purge from at most the file that it is reading.
  */
 import { MAGIC } from '../../mysql/binlog/event-format.ts';
-import { BinlogDump } from '../../mysql/binlog/stream-from-member.ts';
+import { BinlogDump, Purged } from '../../mysql/binlog/stream-from-member.ts';
 import { type GtidSet, intersection, isEmpty, parseGtidSet, subtract, union } from '../../mysql/gtid.ts';
 import type { Target } from '../../mysql/sql/connect.ts';
 import { withMemberSession } from '../../mysql/sql/member-session.ts';
 import { quoteText } from '../../mysql/sql/quote.ts';
+import { messageOf } from '../../util/error-message.ts';
 import type { LogPart } from './log-part.ts';
 
 export interface MemberLog {
@@ -23,6 +24,10 @@ export interface MemberLog {
 const TIMEOUT_MS = 10_000;
 /** The size limit of the list of files, which suffices for 200,000 of them. */
 const MAX_LIST_BYTES = 8 * 1024 * 1024;
+
+/** True for the errors of a dump and of SHOW BINLOG EVENTS whose file was purged after it was listed. */
+export const isPurge = (error: unknown): boolean =>
+  error instanceof Purged || messageOf(error).includes('Could not find target log');
 
 /** Lists a member's log as it is at the time `now`, in microseconds since 1970. */
 export async function openMemberLog(target: Target, now: number, signal: AbortSignal): Promise<MemberLog> {

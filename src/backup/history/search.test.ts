@@ -6,6 +6,7 @@ import { fileOf, HistoryBucket, microsAt, range, timeAt } from '../../../test/su
 import { TIMELINE } from '../../../test/support/log-segment.ts';
 import type { History, HistoryQuery } from '../../api/history.ts';
 import { timestamp } from '../../api/timestamp.ts';
+import { Purged } from '../../mysql/binlog/stream-from-member.ts';
 import { parseGtidSet } from '../../mysql/gtid.ts';
 import { StoreError } from '../store/store.ts';
 import { searchHistory } from './command.ts';
@@ -35,14 +36,17 @@ async function withMember(
   store: HistoryBucket,
   first: number,
   last: number,
-  { delay = 0, known = last, served = last } = {},
+  { delay = 0, known = last, served = last, isPurged = false } = {},
 ) {
-  const note = () => undefined;
+  const note = (text: string) => assert.ok(!isPurged, text);
   const now = microsAt(known + delay);
   const begun = microsAt(first + delay);
   const purged = upTo(first - 1);
   const added = parseGtidSet(`${SOURCE}:${first}-${last}`);
-  const read = () => Readable.from([fileOf(first, served, delay)]);
+  const read = () => {
+    if (isPurged) throw new Purged();
+    return Readable.from([fileOf(first, served, delay)]);
+  };
   const file = { source: 'db-0', before: purged, added, first: begun, begun, last: now, read };
   const logs = [{ name: 'db-0', executed: upTo(last), purged, files: () => Readable.from([file]) }];
   const members = { logs, known: upTo(known), isCurrent: true, isForked: false };
@@ -196,6 +200,14 @@ test('the indexes of what a member has served are skipped', async () => {
   const found = await withMember(bucket, 4, 500);
   assert.deepEqual([listed(found), periods(found.covered), found.gaps], [down(500, 1), '4..500 1..4', []]);
   assert.ok(bucket.counts.indexes < 50);
+});
+
+test('a purge during the search leaves no note, and a gap only where the bucket lacks the log', async () => {
+  const bucket = new HistoryBucket();
+  bucket.add(1, 4);
+  const found = await withMember(bucket, 3, 4, { isPurged: true });
+  assert.deepEqual([listed(found), found.gaps], [down(4, 1), []]);
+  assert.equal(periods((await withMember(bucket, 3, 6, { isPurged: true })).gaps), '4..6');
 });
 
 test('a member that lags, has purged too much or ends its dump early leaves a gap', async () => {

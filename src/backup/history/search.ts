@@ -12,7 +12,7 @@ import { Coverage } from './coverage.ts';
 import type { MemberLogs } from './find-members.ts';
 import { type Finding, Findings } from './findings.ts';
 import { CLOCK_SKEW_MICROS, type LogPart } from './log-part.ts';
-import type { MemberLog } from './member-files.ts';
+import { isPurge, type MemberLog } from './member-files.ts';
 import type { Query } from './query.ts';
 import type { Bucket } from './survey-bucket.ts';
 
@@ -45,10 +45,14 @@ export class Search {
   readonly #findings: Findings;
   /** The transactions of the present data. */
   readonly #all: GtidSet;
-  /** Those of them that the search has not passed yet. Any other GTID in an older chain was abandoned. */
+  /**
+   * The transactions of the present data that the search has yet to meet. A transaction of an older chain
+   * whose GTID is not among them was abandoned.
+   */
   #present: GtidSet;
   /** The chain of segments that the present data continues, if there is one. */
   readonly #ownChain: string | undefined;
+  /** The chain of the segment that was visited last. */
   #chain: string | undefined;
   #hasRead = false;
   #failure: string | undefined;
@@ -98,7 +102,7 @@ export class Search {
     if (isEmpty(wanted)) return false;
     try {
       for await (const part of files(wanted)) {
-        // The commit times of transactions that a member has not applied are unknown, but follow its own.
+        // What the member has not applied may have been committed at any time since the file's first commit.
         this.#coverage.approach({ ...part, last: part.first }, WHY.lag);
         const isLater = part.first > until + CLOCK_SKEW_MICROS;
         if (isLater) this.#sources.note(WHY.skipped);
@@ -106,7 +110,9 @@ export class Search {
         if (this.#findings.isFull || part.begun < since - CLOCK_SKEW_MICROS) return true;
       }
     } catch (error) {
-      this.#sources.note(this.#failed(`the log of ${name} could not be read: ${messageOf(error)}`));
+      // A purge during the search is routine, and MySQL's message would advise rebuilding a replica.
+      if (!isPurge(error))
+        this.#sources.note(this.#failed(`the log of ${name} could not be read: ${messageOf(error)}`));
     }
     return isEmpty(this.#coverage.unread);
   }
@@ -128,7 +134,7 @@ export class Search {
     }
   }
 
-  /** Resolves with the damage of the timeline's oldest index, if the search has met any. */
+  /** Searches one timeline. If it ends at a damaged index, this resolves with that index's error message. */
   async #searchTimeline(bucket: Bucket, timeline: string): Promise<string | undefined> {
     let damage: string | undefined;
     const { archive } = bucket;

@@ -83,7 +83,7 @@ class TransactionReader implements EventReader {
   onEvent(head: Buffer, isWhole: boolean): void {
     const type = typeOf(head);
     if (isTransaction(head)) this.#beginTransaction(head);
-    // This event always ends with the checksum algorithm, which is 0 for none, and room for a checksum.
+    // A format description always ends with the checksum algorithm (0 for none) and room for a checksum.
     else if (type === BOUNDARY_EVENTS.format) this.#hasChecksums = head.at(-CHECKSUM_BYTES - 1) !== 0;
     else if (type === PAYLOAD_EVENT) this.#payload.begin(head);
     else this.#changes.onEvent(head, isWhole);
