@@ -58,9 +58,12 @@ describe('the history of a group', { skip: noMysqlbinlog || without('compressed 
 
   before(async () => {
     machine = await Machine.create();
-    const first = await machine.started(0);
-    survivors = await Promise.all([machine.started(1), machine.started(2)]);
-    const [second, third] = survivors;
+    const [first, second, third] = await Promise.all([
+      machine.started(0),
+      machine.started(1),
+      machine.started(2),
+    ]);
+    survivors = [second, third];
     const members = membersOf(first, ...survivors);
     await members.bootstrap(first.member, ACCESS, { expected: '' }, signal);
     for (const pod of survivors) {
