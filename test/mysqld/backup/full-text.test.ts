@@ -39,6 +39,15 @@ const SCHEMA = [
   "SET innodb_ft_user_stopword_table = 'own/stopwords'",
   'CREATE TABLE own.t (id INT PRIMARY KEY, body TEXT, FULLTEXT (body))',
 ];
+/** Leaves a prepared transaction in the backup, whose lock must not make the restore wait for ever. */
+const PREPARE_XA = [
+  'CREATE TABLE app.locked (id INT PRIMARY KEY, body TEXT, FULLTEXT (body))',
+  "XA START 'x'",
+  "INSERT INTO app.locked VALUES (1, 'apple')",
+  "XA END 'x'",
+  "XA PREPARE 'x'",
+];
+const UNDO_XA = ["XA ROLLBACK 'x'", 'DROP TABLE app.locked'];
 const insert = (table: string, id: number) =>
   `INSERT INTO ${table} (id, body) VALUES (${id}, 'about red apple banana ox')`;
 
@@ -114,12 +123,14 @@ describe('a full-text search', { skip: noSite }, () => {
     await commitLate();
     definitions = await definitionsOf('db');
     assert.deepEqual(await found('db'), each(2));
+    await site.sql('db', PREPARE_XA);
     await site.patch('db', { backup: { store } });
     await eventually(
       'there is a backup',
       180,
       async () => conditionOf((await site.mysql('db')).status, 'Protected')?.status === 'True',
     );
+    await site.sql('db', UNDO_XA);
   });
   after(() => stack.disposeAsync());
 
@@ -193,6 +204,8 @@ describe('a full-text search', { skip: noSite }, () => {
     await site.remove('db');
     await site.until('copy', 'Healthy', /./, 180);
     await assertRepaired('copy');
+    await site.until('copy', 'Healthy', /could not rebuild app\.locked \(error 1205/);
+    await site.sql('copy', UNDO_XA);
     await site.until(
       'copy',
       'Healthy',

@@ -35,6 +35,8 @@ if [ "$ADOPT" = finish ]; then
   if [ -s "$JOB/fts.sql" ]; then
     EXTRA_CONFIG+=$'\n'$(<"$JOB/fts.cnf")
     start_private "$COPY"
+    # A prepared XA transaction keeps its locks for ever here. With a timeout, the rebuild skips its tables.
+    own 'XA RECOVER CONVERT XID'; [ -z "$answer" ] || own 'SET GLOBAL lock_wait_timeout = 3'
     sql -n <"$JOB/fts.sql" || give_up 'a full-text rebuild has failed'
     stop_private
   fi
