@@ -28,13 +28,20 @@ function targetOf({ at, before }: Invocation): Target {
   );
 }
 
-function manifestOfCopy(source: Mysql, copy: string, target: Target): object {
+/** Turns the event scheduler off, replacing the source's setting in any of its spellings. */
+const withEventsOff = (config: MysqlSpec['config'] = {}): MysqlSpec['config'] => ({
+  ...Object.fromEntries(Object.entries(config).filter(([name]) => !/event[_-]scheduler$/i.test(name))),
+  event_scheduler: 'OFF',
+});
+
+function manifestOfCopy(source: Mysql, copy: string, target: Target, hasEventsOff: boolean): object {
   const { metadata, spec } = source;
   const { name } = metadata;
   if (!spec.backup)
     throw new CommandError(`${name} has no spec.backup, so the location of its backups is unknown`);
   const { store, encryptionSecret } = spec.backup;
-  const { image, config, podTemplate, networkPolicy } = spec;
+  const { image, podTemplate, networkPolicy } = spec;
+  const config = hasEventsOff ? withEventsOff(spec.config) : spec.config;
   const resources = copyResources(spec.resources);
   const jobPodTemplate = spec.jobPodTemplate && {
     ...spec.jobPodTemplate,
@@ -65,7 +72,7 @@ export async function restore(invocation: Invocation): Promise<number> {
     );
   const target = targetOf(invocation);
   const { kubectl, mysql: source } = await readSource(invocation.kubectl, name, invocation.manifest);
-  const manifest = manifestOfCopy(source, copy, target);
+  const manifest = manifestOfCopy(source, copy, target, invocation.hasEventsOff);
   const create = (...options: readonly string[]) =>
     kubectl.text(['create', '-f', '-', ...options], { input: JSON.stringify(manifest) });
   // Do a dry run first, so that a name conflict is reported before the wait for the binary log archive.
@@ -98,5 +105,7 @@ export async function restore(invocation: Invocation): Promise<number> {
       throw error;
     });
   if (events.length > 0) console.error(events.at(-1)?.message);
+  if (invocation.hasEventsOff)
+    console.error(`${copy} runs no scheduled events until you remove event_scheduler from its spec.config.`);
   return printResult(`${copy} has the data. Look at them: ${kubectl.typed(`kubectl mysql connect ${copy}`)}`);
 }

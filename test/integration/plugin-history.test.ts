@@ -203,7 +203,8 @@ describe('kubectl mysql history', { skip: requiresKubectl(), concurrency: 2 }, (
   });
 
   test('restore --before waits until that transaction is archived', async (context) => {
-    const { stage, paths, plugin } = await aServedStage(context, { backup });
+    const config = { 'event-scheduler': 'ON', max_connections: '90' };
+    const { stage, paths, plugin } = await aServedStage(context, { backup, config });
     await exits(1, plugin('restore', 'db', 'copy', '--before='), /GTID of one transaction/);
     await exits(1, plugin('restore', 'db', 'copy', `--before=${UUID}:5`, '--at=now'), /only one/);
     await exits(1, plugin('history', 'db', `--before=${UUID}:5`), /takes no --before/);
@@ -224,7 +225,7 @@ describe('kubectl mysql history', { skip: requiresKubectl(), concurrency: 2 }, (
       );
     };
     archiveUpTo(4);
-    void plugin('restore', 'db', 'copy', `--before=${UUID.toUpperCase()}:5`);
+    void plugin('restore', 'db', 'copy', `--before=${UUID.toUpperCase()}:5`, '--events-off');
     await eventually(
       'it asks again',
       60,
@@ -234,5 +235,6 @@ describe('kubectl mysql history', { skip: requiresKubectl(), concurrency: 2 }, (
     archiveUpTo(5);
     const copy = await eventually('the copy exists', 60, async () => stage.live('Mysql', 'copy') ?? false);
     assert.equal(copy.spec.restore.beforeGtid, `${UUID}:5`);
+    assert.deepEqual(copy.spec.config, { event_scheduler: 'OFF', max_connections: '90' });
   });
 });

@@ -12,14 +12,20 @@ const windowFrom = (firstRecoverabilityPoint: string) => ({
   status: { backup: { firstRecoverabilityPoint } },
 });
 
-function suggestionFor(change: Partial<Change>, fields: object = {}, isAmbiguous = false): string[] {
+function suggestionFor(
+  change: Partial<Change> | Partial<Change>[],
+  fields: object = {},
+  isAmbiguous = false,
+): string[] {
   const mysql = {
     metadata: { name: 'db' },
     spec: { size: 1, backup },
     ...windowFrom('2026-12-01T00:00:00Z'),
     ...fields,
   } as Mysql;
-  const changes: Change[] = [{ kind: 'delete', database: 'app', table: 'orders', ...change }];
+  const changes = [change]
+    .flat()
+    .map((one): Change => ({ kind: 'delete', database: 'app', table: 'orders', ...one }));
   const transactions = [{ gtid: GTID, time: '2026-12-17T12:00:00.000000Z', bytes: 1, changes, isAmbiguous }];
   const kubectl = new Kubectl({ namespace: 'web', context: 'my cluster' });
   return suggestUndo(
@@ -36,11 +42,29 @@ test("a shell passes on the table's name and the user's options unchanged", () =
   assert.deepEqual(
     execFileSync('sh', ['-c', script], { encoding: 'utf8' }).trim().split('\n'),
     [
-      `restore|db|db-before23|--before|${GTID}`,
+      `restore|db|db-before23|--before|${GTID}|--events-off`,
       `export|db-before23|db-before23.sql|--database=app|--table=${table}`,
       'import|db|db-before23.sql|--database=app',
     ].map((words) => `mysql|${words}|-n|web|--context=my cluster|`),
   );
+});
+
+test('no sentence between the commands has the name of the table, which a shell would expand', () => {
+  const lines = suggestionFor({ table: '$(date)' });
+  const block = lines.slice(lines.findIndex((line) => line.startsWith('  ')));
+  assert.doesNotMatch(block.filter((line) => !line.startsWith('  ')).join(), /[$`'"]/);
+});
+
+test('all tables of a transaction are copied together, but not the new name of a renamed one', () => {
+  const cascade = suggestionFor([{ table: 'items' }, {}, { kind: 'update' }]);
+  assert.match(cascade.join(), /=app --table=items --table=orders -n/);
+  const verb = 'ALTER TABLE';
+  assert.match(suggestionFor([{ verb }, { verb, table: 'old' }]).join(), /=app --table=orders -n/);
+});
+
+test('the user is told if the copy undoes only a part of the transaction', () => {
+  assert.match(suggestionFor([{}, { database: 'other' }]).join(), /changed more than/);
+  assert.doesNotMatch(suggestionFor([{}, { kind: 'insert' }]).join(), /changed more than/);
 });
 
 test('no restore is suggested where it cannot work', () => {
@@ -56,8 +80,14 @@ test('no restore is suggested where it cannot work', () => {
   }
 });
 
-test('no copy is suggested of a table that did not exist, or whose name cannot be printed', () => {
-  for (const change of [{ verb: 'CREATE TABLE' }, { table: 'a\nb' }])
+test('no copy is suggested where it repairs nothing, or where the name cannot be printed', () => {
+  for (const change of [
+    { verb: 'CREATE TABLE' },
+    { verb: 'ANALYZE TABLE' },
+    { verb: 'DROP INDEX' },
+    { database: 'mysql_operator' },
+    { table: 'a\nb' },
+  ])
     assert.match(suggestionFor(change).at(-1) ?? '', /^ {2}kubectl mysql restore/);
 });
 

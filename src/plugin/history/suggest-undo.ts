@@ -1,6 +1,7 @@
 /** Builds the commands that undo the newest listed transaction, or explains why no restore can. */
 import type { History, HistoryEntry, HistoryQuery } from '../../api/history.ts';
 import { isArchived, isFollower } from '../../api/mysql.ts';
+import { OWNERS_SCHEMA } from '../../api/operator-account-names.ts';
 import { microsOf, microTimestamp, millisOf } from '../../api/timestamp.ts';
 import { quoted } from '../client/kubectl.ts';
 import type { Source } from '../client/read-source.ts';
@@ -9,6 +10,10 @@ import { printable } from './printable.ts';
 
 /** The length to which the CRD limits the name of a Mysql. */
 const MAX_NAME_LENGTH = 40;
+/** The schemas that `import` must not replace. */
+const OWN_SCHEMAS: ReadonlySet<string> = new Set(['mysql', OWNERS_SCHEMA]);
+/** Matches the statements that lose no rows, so that replacing their table could only do harm. */
+const NOT_UNDONE_BY_COPY = /^(CREATE|RENAME|ANALYZE|OPTIMIZE|DROP INDEX|DROP TEMPORARY)/;
 
 export function suggestUndo(
   { transactions: [newest] }: History,
@@ -34,24 +39,34 @@ export function suggestUndo(
           `The recovery window of the deleted ${name} is unknown. A restore needs a backup from before its target.`,
         ]
       : []),
-    `To restore a new Mysql to just before the newest of these (${describeChanges(changes)}):`,
+    `If the newest of these (${describeChanges(changes)}) is the mistake, restore a new Mysql to just before it:`,
     command(
       'restore',
       name,
       copy,
       ...recoveryPointBefore(newest),
+      // A scheduled event would change the copy before it is exported, and may itself be the mistake.
+      '--events-off',
       ...(manifest ? [`--filename=${manifest}`] : []),
     ),
   ];
-  const found = tableToCopy(newest, query);
+  const found = tablesToCopy(newest, query);
   if (!found || manifest || newest.isAbandoned || isFollower(mysql)) return restore;
-  const { database, table } = found;
+  const { database, tables } = found;
+  const isPartial = changes.some(
+    (change) => change.database !== database || !tables.includes(change.table ?? ''),
+  );
+  const selection = [`--database=${database}`, ...tables.map((table) => `--table=${table}`)];
+  // Only the commands name tables, because a shell would expand a name in a sentence pasted with them.
   return [
     ...restore,
+    '',
     ...(mysql.spec.size === 0 ? [`${name} is hibernated: raise its spec.size before the next step.`] : []),
-    `Then copy ${database}.${table} back. This REPLACES the table in ${name}, and loses all later writes to it:`,
+    ...(isPartial ? ['The transaction has changed more than the next step copies.'] : []),
+    'Check the restored data. Foreign keys are neither followed nor checked: add a --table for each related table.',
+    `Then copy back. This REPLACES each table and its triggers in ${name}, and loses all later changes to them:`,
     // If the export refuses to overwrite an older file, that file must not be imported.
-    `${command('export', copy, `${copy}.sql`, `--database=${database}`, `--table=${table}`)} &&`,
+    `${command('export', copy, `${copy}.sql`, ...selection)} &&`,
     command('import', name, `${copy}.sql`, `--database=${database}`),
   ];
 }
@@ -73,13 +88,18 @@ function obstacleToRestore({ time }: HistoryEntry, { mysql, manifest }: Source):
   return millisOf(time) < millisOf(first) ? `the recovery window begins at ${first}` : undefined;
 }
 
-/** Returns the first changed table that the user has asked about, and that existed before the transaction. */
-function tableToCopy(
+/**
+ * Returns the changed tables that the user has asked about and that a copy would repair, from the first such
+ * database. One table would not do, because a cascade logs the child's rows before the parent's.
+ */
+function tablesToCopy(
   { changes }: HistoryEntry,
   query: HistoryQuery,
-): { readonly database: string; readonly table: string } | undefined {
-  const [first] = changes.flatMap(({ kind, verb = '', database, table }) => {
-    if (!database || !table || database === 'mysql' || /^(CREATE|RENAME)/.test(verb)) return [];
+): { readonly database: string; readonly tables: readonly string[] } | undefined {
+  const found = changes.flatMap(({ kind, verb = '', database, table }, index) => {
+    // A further name in ALTER TABLE is usually the table's new one, which the restored Mysql lacks.
+    if (verb === 'ALTER TABLE' && index > 0) return [];
+    if (!database || !table || OWN_SCHEMAS.has(database) || NOT_UNDONE_BY_COPY.test(verb)) return [];
     const isAskedFor =
       isSameName(query.database ?? database, database) &&
       (query.tables?.some((one) => isSameName(one, table)) ?? true) &&
@@ -87,5 +107,7 @@ function tableToCopy(
     // A name with control characters cannot be printed as a shell would need it.
     return isAskedFor && printable(database + table) === database + table ? [{ database, table }] : [];
   });
-  return first;
+  const database = found[0]?.database;
+  const tables = new Set(found.filter((one) => one.database === database).map(({ table }) => table));
+  return database ? { database, tables: [...tables] } : undefined;
 }
