@@ -2,12 +2,18 @@
  * Implements `kubectl mysql history`. A short-lived Job reads the binary log, so that neither the bucket's
  * credentials nor any row reach the user's machine.
  */
+
+import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
+import type { History } from '../api/history.ts';
 import type { Live } from '../api/kubernetes-object.ts';
-import { LABEL } from '../api/object-names-labels-and-ports.ts';
+import type { Mysql } from '../api/mysql.ts';
+import { backupName, LABEL } from '../api/object-names-labels-and-ports.ts';
+import { archiverStatusOn } from '../backup/status/archiver-status.ts';
 import { CommandError } from './client/kubectl.ts';
 import { readSource, type Source } from './client/read-source.ts';
 import { historyJob } from './history/build-job.ts';
+import { closeFinalGap } from './history/close-final-gap.ts';
 import { findInstallation } from './history/find-installation.ts';
 import { formatListing } from './history/format-listing.ts';
 import { parseQuery } from './history/parse-query.ts';
@@ -32,12 +38,26 @@ export async function history({
   const source = await readSource(kubectl, required(name, 'the name of the Mysql'), manifest);
   const members = await membersOf(source);
   const installation = await findInstallation(source, members ?? [], image);
-  const found = await runJob(source.kubectl, historyJob(source.mysql, members, installation, query));
-  if (typeof found === 'number') return found;
+  const result = await runJob(source.kubectl, historyJob(source.mysql, members, installation, query));
+  if (typeof result === 'number') return result;
+  const found = members || manifest ? result : await checkedAgainstStatus(result, source);
   const lines = json
     ? JSON.stringify(found, undefined, 2).split('\n')
     : [...formatListing(found), ...suggestUndo(found, query, source)];
   return printResult(lines.map(printable).join('\n'));
+}
+
+/** Adds what the operator knows about a stopped Mysql. If that cannot be read, the result stays as it is. */
+async function checkedAgainstStatus(found: History, { kubectl, mysql }: Source): Promise<History> {
+  const { name } = mysql.metadata;
+  try {
+    const cronJob = await kubectl.json<Live<CronJob>>('get', 'cronjob', backupName(name));
+    const current = await kubectl.json<Mysql>('get', 'mysql', name);
+    return closeFinalGap(found, mysql, current, archiverStatusOn(cronJob)?.last ?? '');
+  } catch (error) {
+    if (error instanceof CommandError) return found;
+    throw error;
+  }
 }
 
 /**

@@ -38,8 +38,11 @@ export async function runJob(kubectl: Kubectl, job: Named<Job>): Promise<History
 }
 
 async function deleteJob(kubectl: Kubectl, name: string): Promise<void> {
+  const request = () =>
+    kubectl.text(['delete', 'job', name, '--cascade=background', '--wait=false', '--ignore-not-found']);
   try {
-    await kubectl.text(['delete', 'job', name, '--cascade=background', '--wait=false', '--ignore-not-found']);
+    // Try twice, because a second Ctrl-C ends this kubectl too.
+    await request().catch(request);
   } catch (error) {
     console.error(`The Job ${name} could not be deleted, and will expire by itself: ${messageOf(error)}`);
   }

@@ -42,9 +42,9 @@ test("a shell passes on the table's name and the user's options unchanged", () =
   assert.deepEqual(
     execFileSync('sh', ['-c', script], { encoding: 'utf8' }).trim().split('\n'),
     [
-      `restore|db|db-before23|--before|${GTID}|--events-off`,
-      `export|db-before23|db-before23.sql|--database=app|--table=${table}`,
-      'import|db|db-before23.sql|--database=app',
+      `restore|db|db-before23-000000|--before|${GTID}|--events-off`,
+      `export|db-before23-000000|db-before23-000000.sql|--database=app|--table=${table}`,
+      'import|db|db-before23-000000.sql|--database=app',
     ].map((words) => `mysql|${words}|-n|web|--context=my cluster|`),
   );
 });
@@ -94,6 +94,6 @@ test('no copy is suggested where it repairs nothing, or where the name cannot be
 test('a transaction whose GTID is ambiguous is undone by its time', () => {
   assert.match(
     suggestionFor({}, {}, true).join(),
-    /restore db db-before23 --at 2026-12-17T11:59:59.999999Z /,
+    /restore db db-before23-000000 --at 2026-12-17T11:59:59.999999Z /,
   );
 });

@@ -21,13 +21,14 @@ export function suggestUndo(
   source: Source,
 ): string[] {
   if (!newest) return [];
-  const { gtid, changes } = newest;
+  const { gtid, time, changes } = newest;
   const obstacle = obstacleToRestore(newest, source);
   if (obstacle) return ['', `The state before ${gtid} cannot be restored: ${obstacle}.`];
   const { kubectl, mysql, manifest } = source;
   const { name } = mysql.metadata;
-  // The transaction's number in the name keeps this copy apart from those of other recovery points.
-  const suffix = `-before${gtid.split(':').at(-1)}`;
+  // Each recovery point needs its own name, or the export could read an earlier copy. The commit's
+  // microseconds are added, because transaction numbers repeat after a restore or a recreation.
+  const suffix = `-before${gtid.split(':').at(-1)}-${time.slice(-7, -1)}`;
   const copy = name.slice(0, MAX_NAME_LENGTH - suffix.length) + suffix;
   // The user's options are formatted alone, because `typed` would take a `#` in a name for a comment.
   const command = (...words: readonly string[]): string =>
