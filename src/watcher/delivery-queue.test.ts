@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { syncBuiltinESMExports } from 'node:module';
 import { type TestContext, test } from 'node:test';
 import { setImmediate as settle } from 'node:timers/promises';
 import { createLog } from '../runtime/log.ts';
@@ -19,7 +20,12 @@ const never = () => new Promise<number>(() => undefined);
 function aQueue(context: TestContext, respond: (change: Change) => Promise<number>) {
   context.mock.timers.enable({ apis: ['setTimeout'] });
   // This makes the named imports of node:timers/promises use the simulated clock too.
-  process.getBuiltinModule('node:module').syncBuiltinESMExports();
+  syncBuiltinESMExports();
+  // Undo that, because other test files share this process.
+  context.after(() => {
+    context.mock.timers.reset();
+    syncBuiltinESMExports();
+  });
   const posted: string[] = [];
   const logs: string[] = [];
   const queue = new DeliveryQueue({
