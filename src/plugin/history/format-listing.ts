@@ -8,7 +8,7 @@ import { printable } from './printable.ts';
 const describeChange = ({ kind, verb, database, table: name, object }: Change): string =>
   [verb ?? kind, [database, name ?? object].filter(Boolean).join('.')].filter(Boolean).join(' ');
 
-export const describeChanges = (changes: readonly Change[]): string =>
+const describeChanges = (changes: readonly Change[]): string =>
   printable(changes.map(describeChange).join(', ')) || 'none';
 
 const describeGap = ({ from, to, why }: HistoryGap): string =>

@@ -49,10 +49,9 @@ test("a shell passes on the table's name and the user's options unchanged", () =
   );
 });
 
-test('no sentence between the commands has the name of the table, which a shell would expand', () => {
+test('no sentence beside the commands has the name of the table, which a shell would expand', () => {
   const lines = suggestionFor({ table: '$(date)' });
-  const block = lines.slice(lines.findIndex((line) => line.startsWith('  ')));
-  assert.doesNotMatch(block.filter((line) => !line.startsWith('  ')).join(), /[$`'"]/);
+  assert.doesNotMatch(lines.filter((line) => !line.startsWith('  ')).join(), /[$`'"]/);
 });
 
 test('all tables of a transaction are copied together, but not the new name of a renamed one', () => {
@@ -96,4 +95,9 @@ test('a transaction whose GTID is ambiguous is undone by its time', () => {
     suggestionFor({}, {}, true).join(),
     /restore db db-before23-000000 --at 2026-12-17T11:59:59.999999Z /,
   );
+});
+
+test('no restore is suggested to the point between the two phases of an XA transaction', () => {
+  assert.deepEqual(suggestionFor({ kind: 'other', verb: 'XA COMMIT' }), []);
+  assert.match(suggestionFor([{}, { kind: 'other', verb: 'XA PREPARE' }]).join(), /--before/);
 });

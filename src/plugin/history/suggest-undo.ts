@@ -5,7 +5,6 @@ import { OWNERS_SCHEMA } from '../../api/operator-account-names.ts';
 import { microsOf, microTimestamp, millisOf } from '../../api/timestamp.ts';
 import { quoted } from '../client/kubectl.ts';
 import type { Source } from '../client/read-source.ts';
-import { describeChanges } from './format-listing.ts';
 import { printable } from './printable.ts';
 
 /** The length to which the CRD limits the name of a Mysql. */
@@ -14,12 +13,12 @@ const MAX_NAME_LENGTH = 40;
 const OWN_SCHEMAS: ReadonlySet<string> = new Set(['mysql', OWNERS_SCHEMA]);
 /** Matches the statements that lose no rows, so that replacing their table could only do harm. */
 const NOT_UNDONE_BY_COPY = /^(CREATE|RENAME|ANALYZE|OPTIMIZE|DROP INDEX|DROP TEMPORARY)/;
+const ENDS_XA = /^XA (COMMIT|ROLLBACK)/;
 
-export function suggestUndo(
-  { transactions: [newest] }: History,
-  query: HistoryQuery,
-  source: Source,
-): string[] {
+export function suggestUndo({ transactions }: History, query: HistoryQuery, source: Source): string[] {
+  // The end of an XA transaction names no table, and so passes every filter. Its rows are in an earlier
+  // entry, and a restore to a point between the two would leave them locked.
+  const newest = transactions.find(({ changes }) => !changes.some(({ verb = '' }) => ENDS_XA.test(verb)));
   if (!newest) return [];
   const { gtid, time, changes } = newest;
   const obstacle = obstacleToRestore(newest, source);
@@ -40,7 +39,7 @@ export function suggestUndo(
           `The recovery window of the deleted ${name} is unknown. A restore needs a backup from before its target.`,
         ]
       : []),
-    `If the newest of these (${describeChanges(changes)}) is the mistake, restore a new Mysql to just before it:`,
+    `If the transaction of ${time} is the mistake, restore a new Mysql to just before it:`,
     command(
       'restore',
       name,
