@@ -78,7 +78,12 @@ test('--fetch-mysql says what to do without conda, and excludes the other choice
 });
 
 test('kind.sh makes no cluster on two CPUs', () => {
-  using runner = aMachine({ docker: 'echo 2', kind: 'echo kind ran', kubectl: 'echo kubectl ran' });
+  using runner = aMachine({
+    curl: 'echo curl ran',
+    docker: 'echo 2',
+    kind: 'echo kind ran',
+    kubectl: 'echo kubectl ran',
+  });
   const { status, stdout, stderr } = runner.run('bash', 'test/env/kind.sh');
   assert.deepEqual([status, stdout], [1, '']);
   assert.match(stderr, /^Docker has 2 CPUs, .* needs 4: .*\n$/);
