@@ -37,6 +37,12 @@ export interface HistoryEntry {
   readonly isAbandoned?: boolean;
 }
 
+/**
+ * The highest `limit` of a query. It bounds the memory of a search, and the size of its result, which travels
+ * in a container's log that the kubelet rotates at 10 MiB by default.
+ */
+export const MAX_LIMIT = 10_000;
+
 /** Selects transactions. One and the same change must match `database`, `tables` and `kinds`. */
 export interface HistoryQuery {
   /** `since` and `until` are inclusive, in RFC 3339. */
@@ -50,7 +56,7 @@ export interface HistoryQuery {
   readonly limit: number;
 }
 
-/** A part of the requested period that could not be read. An end that is open or unknown is left out. */
+/** A part of the requested period that could not be read. `from` or `to` is absent if unknown. */
 export interface HistoryGap {
   readonly from?: string;
   readonly to?: string;

@@ -1,5 +1,11 @@
 /** Parses the query of `backup history`, and decides which transactions match it. This file does no I/O. */
-import { CHANGE_KINDS, type Change, type HistoryEntry, type HistoryQuery } from '../../api/history.ts';
+import {
+  CHANGE_KINDS,
+  type Change,
+  type HistoryEntry,
+  type HistoryQuery,
+  MAX_LIMIT,
+} from '../../api/history.ts';
 import { OWNERS_SCHEMA } from '../../api/operator-account-names.ts';
 import { microsOf } from '../../api/timestamp.ts';
 import { Permanent } from '../../errors.ts';
@@ -11,9 +17,6 @@ export type Query = Omit<HistoryQuery, 'since' | 'until'> & {
   readonly since: number;
   readonly until: number;
 };
-
-/** The highest limit, which bounds the memory of a search. */
-const MAX_LIMIT = 10_000;
 
 const isTime: Check = (value) => typeof value === 'string' && microsOf(value) !== undefined;
 const listOf =

@@ -32,7 +32,7 @@ const trigger: NameReader = (cursor) => {
   return [{ ...objectFields(name), ...tableFields(table) }];
 };
 
-/** ALTER DATABASE applies to the default database if its options follow at once. */
+/** Reads a database's name. ALTER DATABASE may omit it, and then changes the session's default database. */
 const database: NameReader = (cursor, action) => {
   const isUnnamed = action === 'ALTER' && cursor.take('DEFAULT', 'CHARACTER', 'CHAR', 'COLLATE', 'READ');
   const name = isUnnamed ? cursor.database : cursor.identifier();

@@ -25,7 +25,7 @@ const DDL_WITHOUT_NAMES = [
   'ALTER INSTANCE',
 ];
 
-/** `isTruncated` is true if `statement` has only the beginning of the text. */
+/** Returns the changes that a statement makes. `isTruncated` means that only its beginning was read. */
 export function describeStatement(statement: RawStatement, isTruncated: boolean): Change[] {
   const cursor = new StatementCursor(statement, isTruncated);
   if (cursor.take(...WITHOUT_CHANGE)) return [];

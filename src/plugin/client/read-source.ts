@@ -5,7 +5,7 @@ import { CommandError, type Kubectl, Missing } from './kubectl.ts';
 
 export interface Source {
   readonly mysql: Mysql;
-  /** A client for the Mysql's namespace, which a manifest may name. */
+  /** Runs kubectl in the Mysql's namespace, which for a deleted Mysql is the one in its manifest. */
   readonly kubectl: Kubectl;
   /** The file that describes the Mysql. It is set only if the Mysql is deleted. */
   readonly manifest?: string;

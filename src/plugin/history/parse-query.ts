@@ -1,5 +1,5 @@
 /** Validates the filters on the command line of `kubectl mysql history`, and turns them into a query. */
-import { CHANGE_KINDS, type ChangeKind, type HistoryQuery } from '../../api/history.ts';
+import { CHANGE_KINDS, type ChangeKind, type HistoryQuery, MAX_LIMIT } from '../../api/history.ts';
 import { microsOf, microTimestamp } from '../../api/timestamp.ts';
 import { quantity } from '../../kubernetes/quantity.ts';
 import { CommandError } from '../client/kubectl.ts';
@@ -11,8 +11,6 @@ export type HistoryFlags = Readonly<
 >;
 
 const DEFAULT_LIMIT = 50;
-/** The result travels in a container's log, which the kubelet rotates at 10 MiB by default. */
-const MAX_LIMIT = 10_000;
 
 /** The units of Go's durations, which kubectl takes, and days. */
 const MICROS_PER_UNIT: Readonly<Record<string, number>> = {
