@@ -40,7 +40,7 @@ function manifestOfCopy(source: Mysql, copy: string, target: Target, hasEventsOf
   if (!spec.backup)
     throw new CommandError(`${name} has no spec.backup, so the location of its backups is unknown`);
   const { store, encryptionSecret } = spec.backup;
-  const { image, podTemplate, networkPolicy } = spec;
+  const { image, components, podTemplate, networkPolicy } = spec;
   const config = hasEventsOff ? withEventsOff(spec.config) : spec.config;
   const resources = copyResources(spec.resources);
   const jobPodTemplate = spec.jobPodTemplate && {
@@ -57,7 +57,7 @@ function manifestOfCopy(source: Mysql, copy: string, target: Target, hasEventsOf
     metadata: { name: copy, namespace: metadata.namespace },
     spec: {
       size: 1,
-      ...{ image, storage, config, resources, podTemplate, jobPodTemplate, networkPolicy },
+      ...{ image, storage, config, components, resources, podTemplate, jobPodTemplate, networkPolicy },
       restore: { name, store, encryptionSecret, ...target },
     },
   };

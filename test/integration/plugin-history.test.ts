@@ -145,7 +145,13 @@ describe('kubectl mysql history', { skip: requiresKubectl(), concurrency: 2 }, (
     const { stage, put, plugin, search, assertClean } = await aServedStage(context);
     using folder = temporaryFolder();
     const file = join(folder.path, 'db.yaml');
-    const spec = { size: 3, image: 'mysql:8.4', credentialsSecret: 'gone', backup };
+    const spec = {
+      size: 3,
+      image: 'mysql:8.4',
+      credentialsSecret: 'gone',
+      backup,
+      components: ['query_attributes'],
+    };
     const metadata = { name: 'db', uid: 'old', resourceVersion: '7' };
     const saved = { apiVersion: API_VERSION, kind: 'Mysql', metadata, spec, status: { nodes: ['db-0'] } };
     writeFileSync(
@@ -177,6 +183,7 @@ describe('kubectl mysql history', { skip: requiresKubectl(), concurrency: 2 }, (
     void plugin('restore', 'db', 'copy', '-f', file, '--before', `${UUID}:5`);
     const copy = await eventually('the copy exists', 60, async () => stage.live('Mysql', 'copy') ?? false);
     assert.deepEqual(copy.spec.restore, { name: 'db', store: backup.store, beforeGtid: `${UUID}:5` });
+    assert.deepEqual(copy.spec.components, spec.components);
   });
 
   test('cleans up when the reader of its progress has gone', async (context) => {
