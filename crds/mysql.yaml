@@ -1301,6 +1301,16 @@ spec:
                     Internal. The id of the drop request of each entry with `ensure: absent`. The id is empty, and nothing is dropped, if
                     the entry is older than the data or the Mysql object.
                   additionalProperties: { type: string }
+                dropRequests:
+                  type: array
+                  description: Internal. The current and the withdrawn drop requests of spec.databases. A withdrawn request drops nothing if it comes back.
+                  items:
+                    type: object
+                    required: [database]
+                    properties:
+                      database: { type: string, description: The name of the database. }
+                      confirmDrop: { type: string, description: The id that the request had. }
+                      withdrawn: { type: boolean, description: True once the request has left the spec. }
                 networkPolicy: { type: boolean, description: 'Internal. True with spec.networkPolicy, and until its policies are deleted.' }
                 routing:
                   type: object

@@ -133,6 +133,8 @@ spec:
                 drop: { type: string, enum: [Dropped, DropRefused], description: "Internal. The outcome of `ensure: absent`. Each generation drops at most once." }
                 dropId: { type: string, description: 'After a refused drop, the value of spec.confirmDrop that drops the present database.' }
                 wasAbsent: { type: boolean, description: 'Internal. An earlier generation had `ensure: absent`, so a drop needs spec.confirmDrop.' }
+                waitingDrop: { type: string, description: 'Internal. Present while a drop has no outcome. The value is its spec.confirmDrop, or empty.' }
+                withdrawnDrops: { type: integer, description: 'Internal. The number of drops that were withdrawn while they waited. Each one changes the id for spec.confirmDrop.' }
                 size: { type: string, description: "Estimated size of the database's InnoDB tables and indexes, such as 120Mi. It is updated when it changes by over 10% and 1Mi." }
                 secretsDigest: { type: string, description: Internal. A keyed digest of the connection Secrets as they were last written. }
                 observedVersions:

@@ -110,6 +110,14 @@ dropId?: string
  */
 wasAbsent?: boolean
 /**
+ * Internal. Present while a drop has no outcome. The value is its spec.confirmDrop, or empty.
+ */
+waitingDrop?: string
+/**
+ * Internal. The number of drops that were withdrawn while they waited. Each one changes the id for spec.confirmDrop.
+ */
+withdrawnDrops?: number
+/**
  * Estimated size of the database's InnoDB tables and indexes, such as 120Mi. It is updated when it changes by over 10% and 1Mi.
  */
 size?: string

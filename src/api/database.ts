@@ -4,6 +4,7 @@
  */
 import { hash } from 'node:crypto';
 import type { MysqlDatabaseSpec, MysqlDatabaseStatus } from './database.generated.ts';
+import { withdrawnDropsOf } from './drop-requests.ts';
 import type { Condition, Mysql } from './mysql.ts';
 import type { MysqlRef } from './object-names-labels-and-ports.ts';
 
@@ -53,12 +54,13 @@ export const dropStatusOf = (object: MysqlDatabase): MysqlDatabaseStatus['drop']
   currentReadyCondition(object) && object.status?.drop;
 
 /**
- * True if an earlier generation of this MysqlDatabase had `ensure: absent`, and the operator carried out or
- * refused that drop. Any further drop needs spec.confirmDrop, because it may only be the old manifest,
+ * True if an earlier generation of this MysqlDatabase had `ensure: absent`, and that drop was carried out,
+ * refused or withdrawn. Any further drop needs spec.confirmDrop, because it may only be the old manifest,
  * applied again by a rollback.
  */
 export const wasAbsent = (object: MysqlDatabase): boolean =>
-  object.status?.wasAbsent ?? (object.status?.drop !== undefined && !dropStatusOf(object));
+  withdrawnDropsOf(object) > 0 ||
+  (object.status?.wasAbsent ?? (object.status?.drop !== undefined && !dropStatusOf(object)));
 
 /**
  * Returns a digest that changes whenever one of the MysqlDatabases is created, deleted, edited or annotated.

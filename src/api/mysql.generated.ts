@@ -1667,6 +1667,23 @@ drops?: {
 [k: string]: string
 }
 /**
+ * Internal. The current and the withdrawn drop requests of spec.databases. A withdrawn request drops nothing if it comes back.
+ */
+dropRequests?: {
+/**
+ * The name of the database.
+ */
+database: string
+/**
+ * The id that the request had.
+ */
+confirmDrop?: string
+/**
+ * True once the request has left the spec.
+ */
+withdrawn?: boolean
+}[]
+/**
  * Internal. True with spec.networkPolicy, and until its policies are deleted.
  */
 networkPolicy?: boolean

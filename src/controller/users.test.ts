@@ -4,7 +4,9 @@
  */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { aMysql } from '../../test/support/settings.ts';
 import { aConvergedStage, aStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
+import { dropRequestsOf } from '../api/drop-requests.ts';
 import { ensureAbsentRequestIds } from '../api/ensure-absent-requests.ts';
 import type { Mysql } from '../api/mysql.ts';
 import { conditionOf } from '../api/mysql.ts';
@@ -194,6 +196,34 @@ test('ensure: absent is a request only as an edit of a Mysql that has served, an
     { status: { ...edited, bootstrap: undefined } },
   ])
     assert.deepEqual(Object.values(ensureAbsentRequestIds({ ...mysql, ...change }) ?? {}), ['', '']);
+});
+
+for (const spec of [{ readOnly: true }, { paused: true }, { size: 0 }])
+  test(`with ${JSON.stringify(spec)}, a withdrawn drop is remembered for the server, also after it has come back`, async () => {
+    await using stage = await aConvergedStage();
+    const commands = commandsOf(stage);
+    const waiting = { name: 'old', ensure: 'absent' } as const;
+    const request = { name: 'shop', ensure: 'absent', confirmDrop: 'db_1' } as const;
+    for (const databases of [[waiting, request], [waiting], [waiting, request]]) {
+      stage.apply({ ...spec, databases });
+      await stage.converged();
+    }
+    stage.apply({ databases: [waiting, request] });
+    await stage.converged();
+    assert.deepEqual(commands.at(-1)?.withdrawnDrops, [
+      { database: 'shop', confirmDrop: 'db_1', withdrawn: true },
+    ]);
+  });
+
+test('a drop that waited under an earlier release counts as requested when it is withdrawn', () => {
+  const status = {
+    drops: { 'spec.databases[shop]': 'uid 2', 'spec.databases[old]': 'uid 2', 'spec.users[app]': '' },
+  };
+  const mysql = aMysql({ databases: [{ name: 'old', ensure: 'absent', confirmDrop: 'db_1' }] });
+  assert.deepEqual(dropRequestsOf({ ...mysql, status }), [
+    { database: 'shop', withdrawn: true },
+    { database: 'old', confirmDrop: 'db_1' },
+  ]);
 });
 
 test('Degraded follows a refusal in which only the id for confirmDrop has changed', async (t) => {

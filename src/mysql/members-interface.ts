@@ -329,6 +329,8 @@ export interface WantedUsers {
    * the spec.
    */
   readonly oldDrops?: readonly string[];
+  /** The drop requests that have left spec.databases. They drop nothing if they come back. */
+  readonly withdrawnDrops?: readonly { readonly database: string; readonly confirmDrop?: string }[];
   /** The uid of the Mysql, on which the ids for `confirmDrop` depend. */
   readonly mysql?: string;
   /**

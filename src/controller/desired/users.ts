@@ -2,6 +2,7 @@
  * Translates spec.databases and spec.users into the databases, accounts and grants to set up on the primary.
  */
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
+import { dropRequestsOf } from '../../api/drop-requests.ts';
 import { ensureAbsentRequestIds } from '../../api/ensure-absent-requests.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { connectionSecretName } from '../../api/object-names-labels-and-ports.ts';
@@ -65,7 +66,11 @@ export function requestedUsers(
   }
   const drops = ensureAbsentRequestIds(mysql);
   const entries = { databases: wantedDatabases, users: wantedUsers };
-  const digest = drops ? `${digestOf(entries)} ${digestOf(drops)}` : digestOf(entries);
+  const withdrawnDrops = dropRequestsOf(mysql).filter(({ withdrawn }) => withdrawn);
+  // A withdrawn id is part of the digest, so that an earlier refusal that offers it is replaced.
+  const withdrawnIds = withdrawnDrops.flatMap(({ confirmDrop }) => confirmDrop ?? []);
+  const requests = withdrawnIds.length > 0 ? [drops, withdrawnIds] : drops;
+  const digest = drops ? `${digestOf(entries)} ${digestOf(requests)}` : digestOf(entries);
   const isCopy = Boolean(mysql.spec.restore ?? mysql.spec.follow);
   const givenOnCopy = present.flatMap(({ name, passwordSecret }) => (isCopy && passwordSecret ? name : []));
   const oldDrops = Object.entries(mysql.status?.drops ?? {}).flatMap(([field, id]) => (id ? [] : field));
@@ -74,6 +79,7 @@ export function requestedUsers(
       ...entries,
       mysql: mysql.metadata.uid,
       oldDrops,
+      withdrawnDrops,
       ...(drops && { drops }),
       digest,
       keyId: digestOf('key'),

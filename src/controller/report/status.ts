@@ -4,6 +4,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
+import { dropRequestsOf } from '../../api/drop-requests.ts';
 import { ensureAbsentRequestIds } from '../../api/ensure-absent-requests.ts';
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { connectionSecretName, selectorLabels } from '../../api/object-names-labels-and-ports.ts';
@@ -63,9 +64,11 @@ const operationsStatus: StatusFragment = (facts, decision) => ({
 /** The fields about databases, users and tenants. */
 const databasesStatus: StatusFragment = ({ name, observed, initSql, sharing }) => {
   const [firstUser] = presentUsers(observed.mysql);
+  const dropRequests = dropRequestsOf(observed.mysql);
   return {
     binding: firstUser && { name: connectionSecretName(name, firstUser.name) },
     drops: ensureAbsentRequestIds(observed.mysql),
+    dropRequests: dropRequests.length > 0 ? dropRequests : undefined,
     sharing,
     ...initSqlStatus(initSql),
   };

@@ -11,6 +11,7 @@ import {
   type MysqlDatabase,
   wasAbsent,
 } from '../../api/database.ts';
+import { withdrawnDropsOf } from '../../api/drop-requests.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { connectionSecretName } from '../../api/object-names-labels-and-ports.ts';
 import { databasesOf, type GivenPassword } from '../../api/spec-users.ts';
@@ -162,6 +163,7 @@ export function tenantsOf(
         },
       };
     const { users, untouched, troubles } = usersOf(object, database);
+    const withdrawnDrops = withdrawnDropsOf(object);
     const request = {
       id: uid,
       generation,
@@ -171,6 +173,7 @@ export function tenantsOf(
       ...(object.spec.ensure === 'absent' && {
         confirmDrop: object.spec.confirmDrop,
         wasAbsent: wasAbsent(object),
+        ...(withdrawnDrops > 0 && { withdrawnDrops }),
         keptUsers: keptUsersOf(object),
       }),
       users,

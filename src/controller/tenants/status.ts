@@ -9,6 +9,7 @@ import {
   mysqlOf,
   wasAbsent,
 } from '../../api/database.ts';
+import { dropRequestStatus } from '../../api/drop-requests.ts';
 import { DATABASE_KIND, refKey } from '../../api/object-names-labels-and-ports.ts';
 import { timestamp } from '../../api/timestamp.ts';
 import { type Cluster, identityOf } from '../../kubernetes/client-interface.ts';
@@ -48,9 +49,28 @@ export async function writeStatus(
     ...(drop && { drop }),
     ...(dropId && { dropId }),
     ...(wasAbsent(object) && { wasAbsent: true }),
+    ...dropRequestStatus(object, drop !== undefined),
     conditions: [{ type: 'Ready', status: holds, reason, message, observedGeneration, lastTransitionTime }],
   };
   if (isDeepStrictEqual({ ...object.status, conditions: [before] }, status)) return false;
   await cluster.applyStatus<MysqlDatabase>(identityOf(DATABASE_KIND, object), status, signal);
+  return true;
+}
+
+/**
+ * Records in the status that a drop was requested or withdrawn, and returns true if that took a write. The
+ * rest of the status stays, so this needs no answer from the Mysql, which may be waking or electing a
+ * primary.
+ */
+export async function recordDropRequest(
+  object: MysqlDatabase,
+  cluster: Cluster,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const { waitingDrop, ...rest } = object.status ?? {};
+  const fields = dropRequestStatus(object, dropStatusOf(object) !== undefined);
+  // An object without a status has never had a database, so its request can drop nothing.
+  if (!object.status || fields.waitingDrop === waitingDrop) return false;
+  await cluster.applyStatus<MysqlDatabase>(identityOf(DATABASE_KIND, object), { ...rest, ...fields }, signal);
   return true;
 }

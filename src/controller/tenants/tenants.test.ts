@@ -678,6 +678,35 @@ for (const spec of [{ readOnly: true }, { paused: true }, { size: 0 }])
     assert.deepEqual([site.unlocked(), site.reason('a/two')], [['two'], 'Ready']);
   });
 
+for (const spec of [{ readOnly: true }, { paused: true }, { size: 0 }])
+  test(`with ${JSON.stringify(spec)}, a withdrawn drop counts as requested, and one that only waits goes ahead`, async () => {
+    await using site = await shared();
+    const absent = { ensure: 'absent' };
+    await site.put(aDatabase('a/one'), aDatabase('a/two'));
+    async function withdrawAndRepeat(request: object) {
+      await site.change(spec);
+      await site.put(aDatabase('a/one', request), aDatabase('a/two', absent));
+      await site.put(aDatabase('a/one'), aDatabase('a/two', { ...absent, users: [{ name: 'edited' }] }));
+      await site.put(aDatabase('a/one', request));
+      await site.change();
+      assert.deepEqual([site.reason('a/one'), site.databases()], ['DropRefused', ['one']]);
+      return { ...absent, confirmDrop: site.object('a/one').status?.dropId };
+    }
+    await site.put(aDatabase('a/one', await withdrawAndRepeat(await withdrawAndRepeat(absent))));
+    assert.deepEqual(site.databases(), []);
+  });
+
+test('a withdrawn drop counts as requested even if the Mysql was not reconciled meanwhile', async () => {
+  await using site = await shared();
+  await site.put(aDatabase('a/one'));
+  for (const spec of [{ ensure: 'absent' }, {}]) {
+    site.create(aDatabase('a/one', spec));
+    await enqueueMysqlsWithChangedTenants(site.ports, () => undefined, signal());
+  }
+  await site.put(aDatabase('a/one', { ensure: 'absent' }));
+  assert.deepEqual([site.reason('a/one'), site.databases()], ['DropRefused', ['one']]);
+});
+
 for (const [blocker, unlocked] of [
   ['TooManyConnections', []],
   ['DiskFull', []],

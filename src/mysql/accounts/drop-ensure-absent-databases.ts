@@ -1,4 +1,5 @@
 /** Carries out or refuses the drops that spec.databases requests with `ensure: absent`. */
+import { databaseIn } from '../../api/drop-requests.ts';
 import { fieldOf } from '../../api/spec-users.ts';
 import type { Grant, SetUsersResult, WantedDatabase, WantedUsers } from '../members-interface.ts';
 import type { MemberSession } from '../sql/member-session.ts';
@@ -8,8 +9,6 @@ import type { TenantNameGuard } from './prevent-takeover-of-tenant-names.ts';
 
 const POSSIBLY_OLD_REQUEST =
   'it is not dropped, because this entry was tried before or may be meant for an earlier database of that name, as after a rollback. To keep the database, remove ensure: absent';
-
-const databaseIn = (field: string): string | undefined => /^spec\.databases\[(.+)]$/.exec(field)?.[1];
 
 export class DatabaseDrops {
   readonly #session: MemberSession;
@@ -45,6 +44,8 @@ export class DatabaseDrops {
       if (before?.refused?.[field]) await this.#guard('database', name, false, () => this.#raise(name, 1));
       else await this.#raise(name, 1);
     }
+    for (const name of new Set(this.#wanted.withdrawnDrops?.map(({ database }) => database)))
+      await this.#guard('database', name, false, async () => this.#raise(name, await this.#counterOf(name)));
   }
 
   /**
@@ -53,10 +54,8 @@ export class DatabaseDrops {
    * yet.
    */
   async handleRequest(database: WantedDatabase, isFresh: boolean): Promise<string | undefined> {
-    const { name, confirmDrop } = database;
-    const incarnation = await this.#incarnationOf(name);
-    const isConfirmed = confirmDrop === (await this.#idOf(name));
-    const isFirst = isFresh && incarnation === 0 && !confirmDrop;
+    const { name } = database;
+    const { incarnation, isConfirmed, isFirst } = await this.#consentOf(database, isFresh);
     const exists = await hasDatabase(this.#session, name);
     if (!exists && !isFresh && !isConfirmed) return this.#raise(name, 1);
     const why = await this.#guard('database', name, true, async () => {
@@ -100,13 +99,36 @@ export class DatabaseDrops {
     }
   }
 
+  async #consentOf({ name, confirmDrop }: WantedDatabase, isFresh: boolean) {
+    const incarnation = await this.#counterOf(name);
+    const isConfirmed = confirmDrop === (await this.#idOf(name));
+    return { incarnation, isConfirmed, isFirst: isFresh && incarnation === 0 && !confirmDrop };
+  }
+
+  /**
+   * Returns the drop counter of a name after its withdrawn requests, each of which counts like a drop. The
+   * stored counter can be lower, because it is not raised for the database of a tenant.
+   */
+  async #counterOf(name: string): Promise<number> {
+    const stored = await this.#incarnationOf(name);
+    const withdrawn = this.#wanted.withdrawnDrops?.filter(({ database }) => database === name) ?? [];
+    const ids = new Set(withdrawn.map(({ confirmDrop }) => confirmDrop));
+    let counter = Math.max(stored, Number(withdrawn.length > 0));
+    while (ids.has(this.#idAt(name, counter))) counter += 1;
+    return counter;
+  }
+
   async #incarnationOf(name: string): Promise<number> {
     this.#incarnations ??= await readIncarnations(this.#session);
     return this.#incarnations.get(name.toLowerCase()) ?? 0;
   }
 
   async #idOf(name: string): Promise<string> {
-    return dropIdOf([this.#wanted.mysql ?? ''], name, await this.#incarnationOf(name));
+    return this.#idAt(name, await this.#counterOf(name));
+  }
+
+  #idAt(name: string, incarnation: number): string {
+    return dropIdOf([this.#wanted.mysql ?? ''], name, incarnation);
   }
 
   async #raise(name: string, atLeast: number): Promise<undefined> {

@@ -137,8 +137,10 @@ class Planner {
     return isFirst && this.#names.mayDrop('database', database, request);
   }
 
-  #dropId({ id, database }: TenantRequest): string {
-    return dropIdOf([this.#wanted.mysql, id], database, this.#incarnationOf(database));
+  /** Returns the id for confirmDrop. It changes with each withdrawn drop, whose id must not work later. */
+  #dropId({ id, database, withdrawnDrops }: TenantRequest): string {
+    const object = withdrawnDrops ? `${id} ${withdrawnDrops}` : id;
+    return dropIdOf([this.#wanted.mysql, object], database, this.#incarnationOf(database));
   }
 
   #incarnationOf(name: string): number {

@@ -18,9 +18,12 @@ export interface TenantRequest {
    */
   readonly confirmDrop?: string | undefined;
   /**
-   * True if an earlier `ensure: absent` of this object was carried out or refused, perhaps on another Mysql.
+   * True if an earlier `ensure: absent` of this object was carried out, refused or withdrawn, perhaps on
+   * another Mysql.
    */
   readonly wasAbsent?: boolean | undefined;
+  /** The number of this object's drops that were withdrawn while they waited, if there were any. */
+  readonly withdrawnDrops?: number;
   /**
    * The users that are to be dropped only because the database is. They keep their access while the drop
    * lacks its `confirmDrop`.

@@ -23,7 +23,7 @@ const { signal } = new AbortController();
 describe('beside the locks of applications', { skip: noTenants }, () => {
   let pod: Pod;
   let own: LocalServer;
-  const { apply, refusedOfSpec } = withTenants((started) => {
+  const { apply, offeredId, refusedOfSpec } = withTenants((started) => {
     pod = started;
     own = new LocalServer(join(pod.folder, 'run', 'mysqld.sock'), () => undefined);
   });
@@ -93,6 +93,35 @@ describe('beside the locks of applications', { skip: noTenants }, () => {
     await reader.query('COMMIT');
     await until(drop, []);
     await assert.rejects(collationOf('old'), { errno: 1049 });
+  });
+
+  test('a drop that was withdrawn while it waited is refused when it comes back, with or without an id', async () => {
+    const edit = (entry: object = {}) => refusedOfSpec({ databases: [{ name: 'live', ...entry }] });
+    await edit();
+    const reader = await session('CREATE TABLE live.t (id INT)');
+    async function withdrawAndRepeat(request: object) {
+      await reader.query('LOCK TABLES live.t READ');
+      assert.deepEqual(await edit(request), ['spec.databases[live]']);
+      await edit();
+      await reader.query('UNLOCK TABLES');
+      await edit(request);
+      await reader.query('TABLE live.t');
+      return { ensure: 'absent', confirmDrop: await offeredId() };
+    }
+    assert.deepEqual(await edit(await withdrawAndRepeat(await withdrawAndRepeat({ ensure: 'absent' }))), []);
+    await assert.rejects(collationOf('live'), { errno: 1049 });
+  });
+
+  test('a withdrawn drop is copied to the server, where it outlasts the status', async () => {
+    await refusedOfSpec({ databases: [{ name: 'kept' }] });
+    const absent = { databases: [{ name: 'kept', ensure: 'absent' as const }] };
+    const reader = await session('CREATE TABLE kept.t (id INT)', 'LOCK TABLES kept.t READ');
+    await refusedOfSpec(absent);
+    await reader.query('UNLOCK TABLES');
+    await refusedOfSpec({ databases: [{ name: 'kept' }] });
+    await refusedOfSpec({ databases: [{ name: 'kept' }] }, { isNew: true });
+    assert.deepEqual(await refusedOfSpec(absent), ['spec.databases[kept]']);
+    await reader.query('TABLE kept.t');
   });
 
   for (const lock of ['FLUSH TABLES WITH READ LOCK', 'LOCK INSTANCE FOR BACKUP', 'LOCK TABLES mysql.db READ'])

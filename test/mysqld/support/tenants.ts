@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { after, afterEach, before } from 'node:test';
 import type { Connection } from 'mysql2/promise';
 import type { MysqlDatabase } from '../../../src/api/database.ts';
+import { dropRequestsOf } from '../../../src/api/drop-requests.ts';
 import { ensureAbsentRequestIds } from '../../../src/api/ensure-absent-requests.ts';
 import type { MysqlSpec } from '../../../src/api/mysql.ts';
 import { newSecret } from '../../../src/controller/desired/credentials-secret.ts';
@@ -126,6 +127,7 @@ export function withTenants(beforeStart: (pod: Pod) => void) {
       observedVersions: {},
       observedGeneration: generation,
       drops: ensureAbsentRequestIds(mysql),
+      dropRequests: dropRequestsOf(mysql),
     };
     const { wanted } =
       requestedUsers(

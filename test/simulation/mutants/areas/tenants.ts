@@ -211,6 +211,22 @@ export const tenants: readonly Guard[] = [
     testPattern: 'a revert of the spec',
   },
   {
+    name: 'spec-withdrawn-drop',
+    against: 'a rollback carries out a drop of the spec that was withdrawn while it waited',
+    file: 'src/api/drop-requests.ts',
+    find: 'one.withdrawn || !currentKeys',
+    replace: '!currentKeys',
+    killers: ['src/controller/users.test.ts'],
+  },
+  {
+    name: 'tenant-withdrawn-drop',
+    against: 'a rollback carries out a drop of a MysqlDatabase that was withdrawn while it waited',
+    file: 'src/api/database.ts',
+    find: 'withdrawnDropsOf(object) > 0 ||',
+    replace: '',
+    killers: MODELLED,
+  },
+  {
     name: 'spec-earlier-drops',
     against: 'a revert repeats a drop of an earlier release',
     file: 'src/mysql/accounts/apply-users-and-databases.ts',
