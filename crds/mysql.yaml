@@ -1295,6 +1295,7 @@ spec:
                     databases: { type: integer, description: The number of MysqlDatabases that this Mysql admits. }
                     observed: { type: string, description: Internal. A digest of the MysqlDatabases that were last reconciled. Absent while they are being reconciled. }
                     applied: { type: string, description: "A keyed digest of the desired state of the MysqlDatabases. Absent while a part of it, such as an account lock, is not applied on the members." }
+                    waiting: { type: string, description: 'The account locks, revocations and hand-overs that are not executed, and why. The Degraded condition repeats it.' }
                 drops:
                   type: object
                   description: >-

@@ -1659,6 +1659,10 @@ observed?: string
  * A keyed digest of the desired state of the MysqlDatabases. Absent while a part of it, such as an account lock, is not applied on the members.
  */
 applied?: string
+/**
+ * The account locks, revocations and hand-overs that are not executed, and why. The Degraded condition repeats it.
+ */
+waiting?: string
 }
 /**
  * Internal. The id of the drop request of each entry with `ensure: absent`. The id is empty, and nothing is dropped, if the entry is older than the data or the Mysql object.

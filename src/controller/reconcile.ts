@@ -50,6 +50,7 @@ export async function reconcile(
     statusWrites: written.report.writes,
     annotationWrites: written.annotationWrites,
     hasPendingTenants: written.tenants.again,
+    watchesLogins: written.removedUsers.again,
     wakesForTenants: observed.sleepRecord?.forTenants === true,
     usedCache: observed.usedCache,
   });

@@ -8,6 +8,8 @@ export interface RequeueInput {
   readonly statusWrites: number;
   readonly annotationWrites: number;
   readonly hasPendingTenants: boolean;
+  /** True if a removed user of spec.users can log in again, so that its sessions must be ended repeatedly. */
+  readonly watchesLogins?: boolean;
   /** True if the Mysql was woken from sleep in order to apply a change of its tenants. */
   readonly wakesForTenants: boolean;
   /** True if the reconcile took the objects that the Mysql owns from the cache. */
@@ -40,6 +42,7 @@ export function planRequeue(input: RequeueInput): RequeuePlan {
     when === 'always' ||
     (when === 'afterStatusWrite' && statusWrites > 0) ||
     hasPendingTenants ||
+    input.watchesLogins === true ||
     // Only another reconcile can observe the effect of an action.
     hasActed ||
     // After a reconcile that used cached objects, run another, so that convergence is confirmed with objects

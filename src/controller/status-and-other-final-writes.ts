@@ -3,6 +3,7 @@ import type { Failure } from '../errors.ts';
 import { identityOf } from '../kubernetes/client-interface.ts';
 import { type Applied, apply } from './apply/apply.ts';
 import { isAnnotationRemoval } from './apply-decision.ts';
+import { endRemovedUsers, NO_REMOVED_USERS, type RemovedUsersResult } from './end-removed-users.ts';
 import { acceptedUsers } from './facts/user-sync-state.ts';
 import { sendPasswords } from './features/pooler/observe-and-send-passwords.ts';
 import { observedVersionsOf } from './observe/record-resource-versions.ts';
@@ -22,6 +23,7 @@ interface StepContext extends Decided {
 export interface WritesResult {
   readonly writes: number;
   readonly failures: readonly Failure[];
+  readonly removedUsers: RemovedUsersResult;
   readonly tenants: TenantsResult;
   readonly report: ReportResult;
   readonly annotationWrites: number;
@@ -37,6 +39,7 @@ type Step = (context: StepContext, earlier: WritesResult) => Promise<StepResult>
 const STEPS: readonly Step[] = [
   postEndedSessionEvents,
   sendPoolerPasswords,
+  endSessionsOfRemovedUsers,
   serveTenants,
   writeStatus,
   removeRequestAnnotations,
@@ -47,6 +50,7 @@ export async function runFinalWrites(context: StepContext): Promise<WritesResult
   const nothing = { writes: 0, failures: [] };
   let written: WritesResult = {
     ...nothing,
+    removedUsers: NO_REMOVED_USERS,
     tenants: { ...nothing, status: mysql.status?.sharing, again: false },
     report: { ...nothing, mysql },
     annotationWrites: 0,
@@ -73,6 +77,11 @@ async function sendPoolerPasswords({ facts, ports }: StepContext): Promise<StepR
   return {};
 }
 
+async function endSessionsOfRemovedUsers({ facts, ports, signal }: StepContext): Promise<StepResult> {
+  const removedUsers = await endRemovedUsers(facts, ports.tenants, signal);
+  return { failures: removedUsers.failures, removedUsers };
+}
+
 async function serveTenants({ facts, decision, ports, signal }: StepContext): Promise<StepResult> {
   const tenants = await reconcileTenants({ facts, decision }, ports, signal);
   return { writes: tenants.writes, failures: tenants.failures, tenants };
@@ -80,7 +89,7 @@ async function serveTenants({ facts, decision, ports, signal }: StepContext): Pr
 
 async function writeStatus(
   { facts, decision, applied, ports, signal }: StepContext,
-  { tenants }: WritesResult,
+  { tenants, removedUsers }: WritesResult,
 ): Promise<StepResult> {
   // The status keeps the old resource versions until the work is done, so that the resync sees a difference
   // and requests another reconcile.
@@ -88,8 +97,9 @@ async function writeStatus(
   const observedVersions = isUnfinished
     ? facts.observedVersions
     : observedVersionsOf(facts.observed, ports.settings.memberRouting);
+  const users = facts.users && { ...facts.users, refused: { ...facts.users.refused, ...removedUsers.waits } };
   const reported = await report(
-    { ...facts, sharing: tenants.status, observedVersions },
+    { ...facts, users, sharing: tenants.status, observedVersions },
     decision,
     applied.failures,
     ports.cluster,

@@ -10,6 +10,7 @@ import { dropRequestsOf } from '../api/drop-requests.ts';
 import { ensureAbsentRequestIds } from '../api/ensure-absent-requests.ts';
 import type { Mysql } from '../api/mysql.ts';
 import { conditionOf } from '../api/mysql.ts';
+import { modelledTenants } from '../dev/fakes/mysql/index.ts';
 import { dropIdOf } from '../mysql/accounts/database-incarnations.ts';
 import type { WantedUsers } from '../mysql/members-interface.ts';
 
@@ -213,6 +214,35 @@ for (const spec of [{ readOnly: true }, { paused: true }, { size: 0 }])
     assert.deepEqual(commands.at(-1)?.withdrawnDrops, [
       { database: 'shop', confirmDrop: 'db_1', withdrawn: true },
     ]);
+  });
+
+test('a withdrawn id makes the server answer again, because its last refusal offers that id', async () => {
+  await using stage = await aConvergedStage();
+  const entry = { name: 'shop', ensure: 'absent' } as const;
+  stage.apply({ databases: [entry] });
+  await stage.converged();
+  const commands = commandsOf(stage);
+  stage.apply({ paused: true, databases: [{ ...entry, confirmDrop: 'db_1' }] });
+  await stage.converged();
+  stage.apply({ databases: [entry] });
+  await stage.converged();
+  assert.equal(commands.length, 1);
+});
+
+for (const spec of [{ readOnly: true }, { paused: true }])
+  test(`with ${JSON.stringify(spec)}, a removed user is named, and loses its sessions on all members unless paused`, async (t) => {
+    await using stage = await aStage();
+    const tenants = modelledTenants();
+    Object.assign(stage.ports, { tenants });
+    t.mock.method(tenants, 'removedUsers', async () => [{ name: 'app', canLogIn: true }]);
+    const ending = t.mock.method(tenants, 'endSessionsOf');
+    stage.apply({ users: [app] });
+    await stage.converged();
+    stage.apply({ ...spec, users: [{ name: 'app', ensure: 'absent' }] });
+    await stage.converged();
+    assert.match(degraded(stage)?.message ?? '', /app can still log in/);
+    const members = new Set(ending.mock.calls.map((call) => call.arguments[0]?.name));
+    assert.deepEqual([...members], 'paused' in spec ? [] : ['db-0', 'db-1', 'db-2']);
   });
 
 test('a drop that waited under an earlier release counts as requested when it is withdrawn', () => {

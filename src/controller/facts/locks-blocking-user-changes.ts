@@ -55,7 +55,7 @@ function lockOn(members: readonly MemberView[], database: string, minSeconds = 0
 export const accountsLockOn = (online: readonly MemberView[]): MemberLock | undefined =>
   lockOn(online, ALL_ACCOUNTS);
 
-const describeWait = ({ member, holder }: MemberLock): string =>
+export const describeWait = ({ member, holder }: MemberLock): string =>
   `the change waits for ${describeHolder(holder)} on ${member}, which holds a lock, and is tried again. ${howToRelease(holder)}`;
 
 export function userLocksOf(

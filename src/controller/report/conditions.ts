@@ -151,10 +151,11 @@ const previousStatus = ({ observed }: Facts, type: string): Condition['status'] 
  * users, or returns ''. The old message is kept while only request IDs and times differ, because otherwise
  * each status write would trigger another reconcile, endlessly.
  */
-function refusal({ observed, users }: Facts, failures: readonly Failure[]): string {
+function refusal({ observed, users, sharing }: Facts, failures: readonly Failure[]): string {
   const now = [
     ...failures.filter((failure) => failure.name === 'Permanent').map((failure) => failure.message),
     ...Object.entries(users?.refused ?? {}).map(([field, why]) => `${field}: ${why}`),
+    ...(sharing?.waiting ? [`MysqlDatabases: ${sharing.waiting}`] : []),
   ]
     .join('; ')
     .slice(0, MAX_MESSAGE_CHARS);

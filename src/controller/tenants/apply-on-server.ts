@@ -11,11 +11,14 @@ import type {
   Tenants,
   WantedTenants,
 } from '../../mysql/tenants/tenants-interface.ts';
+import { messageOf } from '../../util/error-message.ts';
+import { truncateText } from '../../util/truncate-text.ts';
 import type { Decision } from '../decide/decision.ts';
 import type { Facts } from '../facts/facts.ts';
-import { accountsLockOn, type MemberLock } from '../facts/locks-blocking-user-changes.ts';
+import { accountsLockOn, describeWait, type MemberLock } from '../facts/locks-blocking-user-changes.ts';
 import { possiblyServing } from '../facts/possibly-serving-members.ts';
 import type { Tenant } from './desired-state.ts';
+import { describeRestrictions, requestedRestrictions, withRestrictions } from './waiting-restrictions.ts';
 
 export interface ServerResult {
   /** Returns a tenant's outcome, or undefined if it is unknown or the change is about to be applied. */
@@ -26,6 +29,10 @@ export interface ServerResult {
   readonly progress: 'applied' | 'underWay' | 'blocked' | 'needsWake';
   readonly hasWritten?: boolean;
   readonly failure?: unknown;
+  /** The locks, revocations and hand-overs that wait, and why. It is meant for the Mysql's owner. */
+  readonly waiting?: string | undefined;
+  /** True if a lock lets a removed user log in again, which sends no event. */
+  readonly watchesLogins?: boolean;
 }
 
 const failed = (reason: TenantProblem['reason'], message: string): TenantOutcome => ({
@@ -48,6 +55,20 @@ function waitingFor(lock: MemberLock | undefined): TenantOutcome | undefined {
     'Pending',
     `The change waits for session ${lock.holder.session} on ${lock.member}, whose lock holds up all changes of accounts. It is tried again.`,
   );
+}
+
+/**
+ * Returns why the server does not execute restrictions, for the Mysql's owner and for tenants. Returns
+ * undefined if nothing is in their way.
+ */
+function causeOfWait(lock: MemberLock | undefined, takesNone: boolean, failure: unknown) {
+  if (lock) return { forOwner: describeWait(lock), forTenant: waitingFor(lock) };
+  if (failure)
+    return {
+      forOwner: `the change has failed, and is tried again: ${truncateText(messageOf(failure), 500)}`,
+      forTenant: failed('Pending', 'A change of accounts has failed on the Mysql. It is tried again.'),
+    };
+  return takesNone ? { forOwner: 'the Mysql takes no changes now', forTenant: NO_CHANGES } : undefined;
 }
 
 /**
@@ -106,7 +127,6 @@ export async function applyOnServer(
 ): Promise<ServerResult> {
   const {
     primary,
-    online,
     observed: { access },
   } = facts;
   const blocker = primary?.blocker;
@@ -129,23 +149,17 @@ export async function applyOnServer(
   if (!dialectFor(primary.report.version).users)
     return blocked(failed('Refused', 'The Mysql needs MySQL 8.0.21 or later.'));
 
-  const lock = accountsLockOn(online);
-  const { outcomes, hasWritten, isComplete, executed, unwanted } = await tenants.apply(
-    primary.member,
-    access,
-    wanted,
-    !lock && mayWrite,
-    signal,
-  );
+  const lock = accountsLockOn(facts.online);
+  const result = await tenants.apply(primary.member, access, wanted, !lock && mayWrite, signal);
+  const { outcomes, hasWritten, isComplete, executed, failure } = result;
+  const waiting = requestedRestrictions(result.waiting, facts);
   const hasChanged = isNew || hasWritten;
   // If the primary is out of connections, also kill the sessions above a user's connection limit. Do so only
   // on the primary, because sessions on a secondary take no connections from writers.
   const reliefOn = (name: string): ExtraSessionsToEnd =>
-    blocker && !facts.spec.paused
-      ? { unwanted, surplus: blocker === 'TooManyConnections' && name === primary.name }
-      : {};
+    facts.spec.paused ? {} : { waiting, surplus: blocker === 'TooManyConnections' && name === primary.name };
   const ended = await Promise.all(
-    online.map(
+    facts.online.map(
       ({ member, report }) =>
         member &&
         report &&
@@ -155,9 +169,14 @@ export async function applyOnServer(
     ),
   );
   const isBlocked = mayWrite !== true && !hasWritten && !decision.transitional;
+  const cause = causeOfWait(lock, isBlocked, failure);
   return {
     outcomeOf: ({ request }) =>
-      outcomes.get(request?.id ?? '') ?? (isBlocked ? NO_CHANGES : waitingFor(lock)),
+      request && withRestrictions(request, outcomes.get(request.id), waiting, cause?.forTenant),
+    waiting:
+      cause && waiting.length > 0 ? `${describeRestrictions(waiting)}, because ${cause.forOwner}` : undefined,
+    watchesLogins: lock !== undefined && !facts.spec.paused && waiting.length > 0,
+    failure,
     // After any write, another reconcile follows, because the write may have freed a name that another tenant
     // wants.
     progress:

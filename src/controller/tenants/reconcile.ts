@@ -27,7 +27,7 @@ import { sendPasswords } from '../features/pooler/observe-and-send-passwords.ts'
 import { wakeForTenants } from '../features/sleep/decide-waking-for-tenants.ts';
 import type { Sources } from '../observe/observe.ts';
 import { readPasswords } from '../observe/read-password-secrets.ts';
-import { afterFailure, applyOnServer, NO_CHANGES } from './apply-on-server.ts';
+import { afterFailure, applyOnServer, NO_CHANGES, type ServerResult } from './apply-on-server.ts';
 import { withChangedSecrets } from './changed-secrets.ts';
 import { isPresent, type Tenant, tenantsOf, wantedTenants } from './desired-state.ts';
 import { writeSecretsAndStatus } from './write-secrets-and-status.ts';
@@ -88,9 +88,10 @@ export async function reconcileTenants(
   // This is the result if the MysqlDatabases cannot be read. It removes the digests of what was last
   // reconciled from `status.sharing`, so that the tenants are checked again. During sleep the digests stay,
   // because their absence would wake the Mysql.
+  const { databases = 0, waiting } = unchanged.status ?? {};
   const unknown =
     unchanged.status && !observed.sleepRecord
-      ? { ...unchanged, status: { databases: unchanged.status.databases ?? 0 } }
+      ? { ...unchanged, status: { databases, ...(waiting && { waiting }) } }
       : unchanged;
   try {
     const namespace = (mysql.spec.sharing ?? unchanged.status) ? undefined : mysql.metadata.namespace;
@@ -169,13 +170,13 @@ async function applyTenants(
         (stale.has(object) && !decided.facts.readOnly))
     );
   };
-  const { outcomeOf, progress, hasWritten, failure } = await applyOnServer(
+  const { outcomeOf, progress, hasWritten, failure, waiting, watchesLogins } = await applyOnServer(
     decided,
     wanted,
     digest !== before?.applied || tenants.some(awaitsOutcome),
     ports.tenants,
     signal,
-  ).catch(afterFailure);
+  ).catch((error): ServerResult => ({ ...afterFailure(error), waiting: before?.waiting }));
   const actions = progress === 'needsWake' ? wakeForTenants(decided.facts) : [];
   const woken = await apply({ ...decided.decision, actions }, observed, ports, signal);
   // If the Mysql stays asleep, a tenant with a changed Secret still needs a new status. Otherwise every
@@ -200,10 +201,14 @@ async function applyTenants(
       databases: admitted.length,
       ...(progress === 'applied' && { applied: digest }),
       ...(isSettled && { observed: fingerprint }),
+      ...(waiting && { waiting }),
     },
     writes: Number(hasWritten ?? false) + woken.writes + published.writes,
     hasCompared: isSettled || stale.size === 0,
-    again: !isSettled || tenants.some((tenant) => awaitsPassword(tenant, at) || awaitsLock(tenant, at)),
+    again:
+      !isSettled ||
+      watchesLogins ||
+      tenants.some((tenant) => awaitsPassword(tenant, at) || awaitsLock(tenant, at)),
     failures: failure ? [toRetry(failure)] : woken.failures,
   };
 }

@@ -10,11 +10,16 @@ import type { MysqlSpec } from '../../api/mysql.ts';
 import { API_VERSION, DATABASE_KIND, KIND } from '../../api/object-names-labels-and-ports.ts';
 import { textIn } from '../../api/secret-keys-and-values.ts';
 import { modelledTenants } from '../../dev/fakes/mysql/index.ts';
+import { ALL_ACCOUNTS } from '../../mysql/activity/describe-lock-holders.ts';
 import type { ServerState, TenantStep } from '../../mysql/tenants/plan-types.ts';
+import type { ExtraSessionsToEnd } from '../../mysql/tenants/tenants-interface.ts';
 import { resync } from '../resync/resync.ts';
 import { enqueueMysqlsWithChangedTenants } from './enqueue-mysqls-with-changed-tenants.ts';
 
 const refAt = (path: string) => aDatabase(path).metadata;
+/** Returns the users that lose all their sessions although their accounts are not locked. */
+const cutOff = ({ waiting = [] }: ExtraSessionsToEnd = {}) =>
+  waiting.flatMap((one) => (one.kind === 'lock' ? one.user : [])).sort();
 const aSecret = (path: string, password: string) => ({
   apiVersion: 'v1',
   kind: 'Secret',
@@ -723,8 +728,74 @@ for (const [blocker, unlocked] of [
     const ending = t.mock.method(tenants, 'endSessions');
     site.apply({ size: 1 });
     assert.equal((await site.reconcile()).state, 'NotWritable');
-    assert.deepEqual([site.unlocked(), ending.mock.calls[0]?.arguments[4]?.unwanted], [unlocked, unlocked]);
+    assert.deepEqual([site.unlocked(), cutOff(ending.mock.calls[0]?.arguments[4])], [unlocked, unlocked]);
   });
+
+test('restrictions that wait for a lock on a secondary are named on the objects that they concern', async (t) => {
+  await using site = await shared({ size: 3 });
+  const users = (...names: string[]) => ({ users: names.map((name) => ({ name })) });
+  await site.put(
+    aDatabase('a/one', users('stays', 'quits')),
+    aDatabase('a/two', users('two', 'stays')),
+    aDatabase('a/calm'),
+    aDatabase('b/gone'),
+  );
+  const { members, tenants = assert.fail() } = site.ports;
+  const report = members.report.bind(members);
+  const lastingLocks = [{ database: ALL_ACCOUNTS, seconds: 10, holder: { session: 7, user: 'dump' } }];
+  const locked = t.mock.method(members, 'report', async (...all: Parameters<typeof report>) =>
+    (await report(...all)).map((one) => (one.name === 'db-2' ? { ...one, lastingLocks } : one)),
+  );
+  const ending = t.mock.method(tenants, 'endSessions');
+  site.create(aDatabase('a/one', users('stays')), aDatabase('a/two'));
+  site.apply({ size: 3, sharing: { namespaces: ['a'], handOver: [{ database: 'gone', namespace: 'a' }] } });
+  assert.equal((await site.reconcile()).again, true);
+  assert.deepEqual(['a/one', 'a/two', 'a/calm'].map(site.reason), ['Pending', 'Pending', 'Ready']);
+  assert.match(site.message('a/one'), /session 7 on db-2.* quits can still log in\.$/);
+  assert.match(site.message('a/two'), /session 7 on db-2.* stays on two are not revoked\.$/);
+  assert.match(
+    condition(site, 'Degraded')?.message ?? '',
+    /gone, quits can still log in.* stays on two .* hand-over of gone .* session 7 of dump on db-2/,
+  );
+  assert.deepEqual(
+    ending.mock.calls.map((call) => cutOff(call.arguments[4])),
+    Array(3).fill(['gone', 'quits']),
+  );
+  assert.equal((await site.reconcile()).writes, 0);
+  locked.mock.restore();
+  await site.converged();
+  assert.deepEqual(
+    [site.unlocked(), site.reason('a/one'), condition(site, 'Degraded')?.status],
+    [['calm', 'stays', 'two'], 'Ready', 'False'],
+  );
+});
+
+for (const spec of [{ readOnly: true }, { paused: true }])
+  test(`with ${JSON.stringify(spec)}, a removed user is named, and loses its sessions unless paused`, async (t) => {
+    await using site = await shared();
+    await site.put(aDatabase('a/one', { users: [{ name: 'one' }, { name: 'quits' }] }));
+    await site.change(spec);
+    const ending = t.mock.method(site.ports.tenants ?? assert.fail(), 'endSessions');
+    await site.put(aDatabase('a/one'));
+    assert.equal(site.reason('a/one'), 'Unavailable');
+    for (const message of [site.message('a/one'), condition(site, 'Degraded')?.message])
+      assert.match(message ?? '', /quits can still log in/);
+    assert.deepEqual(cutOff(ending.mock.calls[0]?.arguments[4]), 'paused' in spec ? [] : ['quits']);
+  });
+
+test('an account lock that the server rejects is named, and the user loses its sessions', async (t) => {
+  await using site = await shared();
+  await site.put(aDatabase('a/one', { users: [{ name: 'one' }, { name: 'quits' }] }));
+  const ending = t.mock.method(site.ports.tenants ?? assert.fail(), 'endSessions');
+  site.errors.set('lock', 1205);
+  site.create(aDatabase('a/one'));
+  assert.equal((await site.reconcile()).failure?.name, 'Retryable');
+  assert.deepEqual(
+    [site.reason('a/one'), cutOff(ending.mock.calls[0]?.arguments[4])],
+    ['Pending', ['quits']],
+  );
+  assert.match(condition(site, 'Degraded')?.message ?? '', /quits can still log in.*: refused$/);
+});
 
 test('a full primary ends no surplus session on a secondary', async (t) => {
   await using site = await shared({ size: 3 });

@@ -77,6 +77,21 @@ export class DatabaseDrops {
   }
 
   /**
+   * Finds the drops that `handleRequest` would refuse as possibly old, for `keptAmong`, and changes nothing
+   * on the server. `isFresh` takes the field path of an entry.
+   */
+  async predictRefusals(isFresh: (field: string) => boolean): Promise<void> {
+    for (const database of this.#wanted.databases.filter(({ absent }) => absent)) {
+      const { isFirst, isConfirmed } = await this.#consentOf(
+        database,
+        isFresh(fieldOf('databases', database)),
+      );
+      if (!isFirst && !isConfirmed && (await hasDatabase(this.#session, database.name)))
+        this.#kept.add(database.name);
+    }
+  }
+
+  /**
    * Returns a database to which one of the grants applies, and whose drop was refused because the request may
    * come from an old manifest. Returns undefined if there is none.
    */

@@ -2,13 +2,14 @@
 
 import { SQL_PORT } from '../../api/object-names-labels-and-ports.ts';
 import { ACCOUNTS_REPLY_LIMIT_BYTES } from '../accounts/apply-users-and-databases.ts';
+import { findRemovedUsers } from '../accounts/find-removed-users.ts';
 import type { Access, Member } from '../members-interface.ts';
 import { toFailure } from '../sql/classify-errors.ts';
 import { connectionDetailsOf, type Target } from '../sql/connect.ts';
 import { type MemberSession, withMemberSession } from '../sql/member-session.ts';
 import { getLock } from '../sql/named-lock.ts';
 import { quoteText } from '../sql/quote.ts';
-import { endStaleSessions } from './count-and-kill-sessions.ts';
+import { endSessionsOf, endStaleSessions } from './count-and-kill-sessions.ts';
 import { executeStep } from './execute-step.ts';
 import { awaitDiskSpace, hasStuckCommit } from './lock-and-space-checks.ts';
 import { planTenants } from './plan.ts';
@@ -93,5 +94,9 @@ export function mysqlTenants(
         await endStaleSessions(session, extraSessions);
         return hasCaughtUp;
       }),
+    removedUsers: (primary, access, wanted, signal) =>
+      on(primary, access, signal, (session) => findRemovedUsers(session, wanted)),
+    endSessionsOf: (member, access, users, signal) =>
+      on(member, access, signal, (session) => endSessionsOf(session, ...users)),
   };
 }

@@ -23,13 +23,16 @@ export async function countSessions({ server }: MemberSession): Promise<Readonly
   return new Map(rows.map(({ user, count }) => [String(user), Number(count)]));
 }
 
-export async function endSessionsOf(session: MemberSession, user: string): Promise<void> {
-  await killMatchingSessions(session.server, `${USER_SESSIONS} AND PROCESSLIST_USER = ${quoteText(user)}`);
+export async function endSessionsOf(session: MemberSession, ...users: readonly string[]): Promise<void> {
+  await killMatchingSessions(
+    session.server,
+    `${USER_SESSIONS} AND PROCESSLIST_USER IN (${users.map(quoteText)})`,
+  );
 }
 
 export async function endStaleSessions(
   session: MemberSession,
-  { unwanted = [], surplus }: ExtraSessionsToEnd = {},
+  { waiting = [], surplus }: ExtraSessionsToEnd = {},
 ): Promise<void> {
   const queryRows = (query: string) => session.server.rows(query);
   // Read the sessions first, so that none is newer than the accounts and grants by which it is judged.
@@ -40,10 +43,17 @@ export async function endStaleSessions(
   const granted = new Set(
     (await queryRows(GRANTS)).map(({ user, db }) => `${user} ${db}`.replaceAll('\\', '')),
   );
+  const isCutOff = (user: string, database: string): boolean =>
+    waiting.some(
+      (one) =>
+        one.kind !== 'handOver' &&
+        one.user === user &&
+        (one.kind === 'lock' || one.databases.includes(database)),
+    );
   const isStale = (user: string, database: string, position: number): boolean => {
     const account = accounts.get(user)?.find(({ namespace }) => namespace);
     if (!account) return !accounts.has(user) && owners.has(ownerKey('user', user));
-    if (unwanted.includes(user) || (surplus && account.limit > 0 && position >= account.limit)) return true;
+    if (isCutOff(user, database) || (surplus && account.limit > 0 && position >= account.limit)) return true;
     const { namespace } = owners.get(ownerKey('database', database)) ?? account;
     return account.isLocked || (namespace !== account.namespace && !granted.has(`${user} ${database}`));
   };

@@ -2,7 +2,7 @@
 import type { StoredObjects } from '../accounts/stored-objects-and-definers.ts';
 import type { Owner, ServerAccount } from '../accounts/tenant-owners-table.ts';
 import type { WantedUser } from '../members-interface.ts';
-import type { TenantOutcome } from './tenants-interface.ts';
+import type { Restriction, TenantOutcome } from './tenants-interface.ts';
 
 export interface PlannedAccount extends ServerAccount {
   /**
@@ -60,5 +60,7 @@ export interface RequestPlan extends TenantOutcome {
 export interface TenantPlan {
   /** The steps that run before those of any request, so that access is revoked before any is granted. */
   readonly first: readonly TenantStep[];
+  /** What those steps take away from the tenants. */
+  readonly restrictions: ReadonlyMap<TenantStep, Restriction>;
   readonly requests: readonly RequestPlan[];
 }

@@ -12,6 +12,7 @@ import {
   type TenantPlan,
   type TenantStep,
 } from './plan-types.ts';
+import { restrictionsOf } from './restrictions.ts';
 import type { TenantProblem, TenantRequest, WantedTenants } from './tenants-interface.ts';
 
 class Planner {
@@ -62,8 +63,10 @@ class Planner {
       this.#names,
       this.#wanted.maxConnections,
     );
+    const first = [...accounts.restrictions(), ...stale, ...transfers, ...lapsed];
     return {
-      first: [...accounts.restrictions(), ...stale, ...transfers, ...lapsed],
+      first,
+      restrictions: restrictionsOf(first, this.#state.accounts),
       requests: [...databases].map(([request, database]) => {
         if (database.trouble) return database;
         const users = accounts.plan(request);

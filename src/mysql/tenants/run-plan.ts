@@ -11,9 +11,13 @@ import type { TenantOutcome, TenantProblem, TenantsResult } from './tenants-inte
  * user. Only a later drop needs that record, so a MysqlDatabase can be Ready without it while the server
  * takes no writes.
  */
-export function withoutClaimSteps({ first, requests }: TenantPlan): TenantPlan {
+export function withoutClaimSteps({ first, restrictions, requests }: TenantPlan): TenantPlan {
   const without = (steps: readonly TenantStep[]) => steps.filter((step) => step.do !== 'claim');
-  return { first: without(first), requests: requests.map((one) => ({ ...one, steps: without(one.steps) })) };
+  return {
+    first: without(first),
+    restrictions,
+    requests: requests.map((one) => ({ ...one, steps: without(one.steps) })),
+  };
 }
 
 /**
@@ -29,7 +33,7 @@ const canWait = ({ steps }: RequestPlan): boolean =>
  * which is skipped if it returns false.
  */
 export async function runPlan(
-  { first, requests }: TenantPlan,
+  { first, restrictions, requests }: TenantPlan,
   execute: (step: TenantStep) => Promise<void>,
   mayGoOn: () => boolean,
 ): Promise<Omit<TenantsResult, 'executed'>> {
@@ -38,9 +42,15 @@ export async function runPlan(
     if (!done.has(step)) await execute(step);
     done.add(step);
   };
-  for (const step of first) if (mayGoOn()) await run(step);
+  let failure: unknown;
+  try {
+    for (const step of first) if (mayGoOn()) await run(step);
+  } catch (error) {
+    if (serverError(error) === undefined) throw error;
+    failure = error;
+  }
   const isSafe = done.size === first.length;
-  const unwanted = first.slice(done.size).flatMap((step) => (step.do === 'lock' ? step.name : []));
+  const waiting = first.flatMap((step) => (done.has(step) ? [] : (restrictions.get(step) ?? [])));
   const outcomes = new Map<string, Outcome>();
   for (const request of requests.toSorted((a, b) => Number(canWait(a)) - Number(canWait(b))))
     if (request.steps.length === 0 || (isSafe && mayGoOn()))
@@ -50,7 +60,8 @@ export async function runPlan(
   );
   return {
     outcomes,
-    unwanted,
+    waiting,
+    failure,
     hasWritten: done.size > 0,
     isComplete: isSafe && !isWaiting && outcomes.size === requests.length,
   };

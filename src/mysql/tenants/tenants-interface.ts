@@ -3,7 +3,8 @@
  * `mysqlTenants` implements it for real servers.
  */
 import type { DatabaseReason } from '../../api/reasons.ts';
-import type { Access, Member, WantedUser } from '../members-interface.ts';
+import type { RemovedUser } from '../accounts/find-removed-users.ts';
+import type { Access, Member, WantedUser, WantedUsers } from '../members-interface.ts';
 
 /** The database and users that one MysqlDatabase requests. */
 export interface TenantRequest {
@@ -71,13 +72,30 @@ export interface TenantOutcome {
   readonly bytes?: number;
 }
 
+/** A change that takes access away from a tenant: an account lock, a revocation or a hand-over. */
+export type Restriction = {
+  /** The namespace of the user, or the one that gets the database in a hand-over. */
+  readonly namespace: string;
+  readonly databases: readonly string[];
+} & (
+  | { readonly kind: 'handOver' }
+  | {
+      readonly kind: 'lock' | 'revoke';
+      readonly user: string;
+      /** True if the account came with restored or replicated data. */
+      readonly isCopied: boolean;
+    }
+);
+
 export interface TenantsResult {
   /** The outcome of each request, by its id. A request whose steps were not begun has none. */
   readonly outcomes: ReadonlyMap<string, TenantOutcome>;
   readonly hasWritten: boolean;
   readonly isComplete: boolean;
-  /** The users that should be locked but are not locked yet. */
-  readonly unwanted: readonly string[];
+  /** The restrictions that were not executed. */
+  readonly waiting: readonly Restriction[];
+  /** The server's error, if it has rejected a step that must come before those of all requests. */
+  readonly failure?: unknown;
   /** The primary's gtid_executed after the changes. */
   readonly executed: string;
 }
@@ -90,14 +108,18 @@ export type MayWrite = boolean | 'ifRoom';
 
 /** Selects additional tenant sessions to kill while the primary cannot take writes or connections. */
 export interface ExtraSessionsToEnd {
-  readonly unwanted?: readonly string[];
+  /** The restrictions that wait. The sessions that they would cut off are killed already. */
+  readonly waiting?: readonly Restriction[];
   /**
    * True to kill the sessions beyond their account's connection limit, which the server checks only at login.
    */
   readonly surplus?: boolean;
 }
 
-/** Manages tenants on the servers. Both methods throw Retryable or Permanent. */
+/**
+ * Manages tenants on the servers, and the sessions of all users that have lost their access. Each method
+ * throws Retryable or Permanent.
+ */
 export interface Tenants {
   /**
    * Compares the primary with the wanted tenants. If `mayWrite` allows it, applies changes for up to a few
@@ -121,4 +143,13 @@ export interface Tenants {
     signal: AbortSignal,
     extraSessions?: ExtraSessionsToEnd,
   ): Promise<boolean>;
+  /** Returns the users with `ensure: absent` in spec.users whose sessions must end. */
+  removedUsers(
+    primary: Member,
+    access: Access,
+    wanted: WantedUsers,
+    signal: AbortSignal,
+  ): Promise<readonly RemovedUser[]>;
+  /** Kills all sessions of these users. */
+  endSessionsOf(member: Member, access: Access, users: readonly string[], signal: AbortSignal): Promise<void>;
 }

@@ -23,7 +23,7 @@ const { signal } = new AbortController();
 describe('beside the locks of applications', { skip: noTenants }, () => {
   let pod: Pod;
   let own: LocalServer;
-  const { apply, offeredId, refusedOfSpec } = withTenants((started) => {
+  const { apply, connect, offeredId, refusedOfSpec, removedUsers } = withTenants((started) => {
     pod = started;
     own = new LocalServer(join(pod.folder, 'run', 'mysqld.sock'), () => undefined);
   });
@@ -122,6 +122,39 @@ describe('beside the locks of applications', { skip: noTenants }, () => {
     await refusedOfSpec({ databases: [{ name: 'kept' }] }, { isNew: true });
     assert.deepEqual(await refusedOfSpec(absent), ['spec.databases[kept]']);
     await reader.query('TABLE kept.t');
+  });
+
+  test('ensure: absent ends the sessions of only those users that it locks or drops', async () => {
+    const absent = (...names: string[]) => names.map((name) => ({ name, ensure: 'absent' as const }));
+    await apply([live('team/tenant')]);
+    await refusedOfSpec({ databases: absent('again'), users: absent('later') });
+    await pod.sql('CREATE USER later, undeclared, twice, twice@localhost');
+    const users = [{ name: 'declared' }, { name: 'reverted', owner: ['again'] }, ...absent('later')];
+    await refusedOfSpec({ databases: [{ name: 'again' }], users });
+    const spec = {
+      databases: absent('again'),
+      users: absent('declared', 'undeclared', 'later', 'reverted', 'tenant', 'twice'),
+    };
+    const removed = (canLogIn: boolean) => ['declared', 'undeclared'].map((name) => ({ name, canLogIn }));
+    await refusedOfSpec(spec, { isHeldUp: true });
+    assert.deepEqual(await removedUsers(), removed(true));
+    await refusedOfSpec(spec);
+    assert.deepEqual(await removedUsers(), removed(false));
+  });
+
+  test('a hand-over that waits ends the sessions in that database, and no others of the user', async () => {
+    const objects = ['given', 'retained'].map((name) => live(`old/${name}`, { users: [{ name: 'both' }] }));
+    const { logins } = await apply(objects);
+    const [given, retained] = [await connect(logins[0]), await connect(logins[0])];
+    await given.query('USE given');
+    await retained.query('USE retained');
+    await apply(
+      objects,
+      { sharing: { handOver: [{ database: 'given', namespace: 'new' }] } },
+      { mayWrite: false },
+    );
+    await assert.rejects(given.query('DO 0'), { fatal: true });
+    await retained.query('DO 0');
   });
 
   for (const lock of ['FLUSH TABLES WITH READ LOCK', 'LOCK INSTANCE FOR BACKUP', 'LOCK TABLES mysql.db READ'])

@@ -9,6 +9,7 @@ import type { MysqlSpec } from '../../../src/api/mysql.ts';
 import { newSecret } from '../../../src/controller/desired/credentials-secret.ts';
 import { requestedUsers } from '../../../src/controller/desired/users.ts';
 import { tenantsOf, wantedTenants } from '../../../src/controller/tenants/desired-state.ts';
+import type { WantedUsers } from '../../../src/mysql/members-interface.ts';
 import { mysqlTenants } from '../../../src/mysql/tenants/client.ts';
 import type { MayWrite, Tenants } from '../../../src/mysql/tenants/tenants-interface.ts';
 import { aDatabase } from '../../support/databases.ts';
@@ -80,14 +81,15 @@ export function withTenants(beforeStart: (pod: Pod) => void) {
       mysql,
     };
     for (let round = 0; round < 20; round += 1) {
-      const { outcomes, hasWritten, unwanted, isComplete } = await port.apply(
+      const { outcomes, hasWritten, waiting, isComplete, failure } = await port.apply(
         pod.member,
         ACCESS,
         wanted,
         mayWrite,
         signal(),
       );
-      await port.endSessions(pod.member, ACCESS, '', signal(), { unwanted, surplus });
+      await port.endSessions(pod.member, ACCESS, '', signal(), { waiting, surplus });
+      assert.ifError(failure);
       if (hasWritten || (mayWrite === true && outcomes.size < objects.length)) continue;
       const logins = wanted.requests.flatMap(({ id, namespace, database, users }) =>
         users
@@ -114,10 +116,11 @@ export function withTenants(beforeStart: (pod: Pod) => void) {
     return client;
   }
   let status = {};
-  /** Each call is an edit of a Mysql that has served, unless `isNew`. */
+  let lastWanted: WantedUsers | undefined;
+  /** Each call is an edit of a Mysql that has served, unless `isNew`. With `isHeldUp`, it is not applied. */
   const refusedOfSpec = async (
     spec: Partial<MysqlSpec>,
-    { isNew = false, isUpgraded = false, password = 'made', inUse = [] as string[] } = {},
+    { isNew = false, isUpgraded = false, password = 'made', inUse = [] as string[], isHeldUp = false } = {},
   ) => {
     if (isUpgraded) status = { bootstrap: {}, observedGeneration: generation };
     const metadata = { ...aMysql().metadata, generation: ++generation };
@@ -135,6 +138,8 @@ export function withTenants(beforeStart: (pod: Pod) => void) {
         newSecret(mysql, () => password),
         () => false,
       ) ?? assert.fail();
+    lastWanted = wanted;
+    if (isHeldUp) return [];
     await membersOf(pod).setUsers(pod.member, ACCESS, { ...wanted, inUse }, signal());
     return eventually('it is done', 60, async () => {
       const { users } = await answerOf(pod);
@@ -148,5 +153,16 @@ export function withTenants(beforeStart: (pod: Pod) => void) {
   /** The id that the last refusal of the spec asks for. */
   const offeredId = async () => (await refusals()).match(/confirmDrop to (\S+)/)?.[1] ?? assert.fail();
 
-  return { offeredId, refusals, apply, connect, refusedOfSpec, restart: () => pod.kill().then(start) };
+  /** The users of the last edit whose sessions must end. */
+  const removedUsers = () => real.removedUsers(pod.member, ACCESS, lastWanted ?? assert.fail(), signal());
+
+  return {
+    removedUsers,
+    offeredId,
+    refusals,
+    apply,
+    connect,
+    refusedOfSpec,
+    restart: () => pod.kill().then(start),
+  };
 }

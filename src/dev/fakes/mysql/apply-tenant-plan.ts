@@ -32,6 +32,8 @@ export function modelledTenants(
       return { ...result, executed: '' };
     },
     endSessions: async () => true,
+    removedUsers: async () => [],
+    endSessionsOf: async () => undefined,
   };
 }
 

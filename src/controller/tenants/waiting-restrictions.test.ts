@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Restriction, TenantRequest } from '../../mysql/tenants/tenants-interface.ts';
+import type { Facts } from '../facts/facts.ts';
+import { NO_CHANGES } from './apply-on-server.ts';
+import { requestedRestrictions, withRestrictions } from './waiting-restrictions.ts';
+
+const place = { namespace: 'a', databases: ['shop'] };
+const lock: Restriction = { ...place, kind: 'lock', user: 'app', isCopied: false };
+const request = { namespace: 'a', database: 'shop' } as TenantRequest;
+
+test('a read-only copy reports no restriction that only comes from the data of its source', () => {
+  const all: Restriction[] = [lock, { ...lock, isCopied: true }, { ...place, kind: 'handOver' }];
+  const reported = (readOnly: boolean, spec: object) =>
+    requestedRestrictions(all, { readOnly, spec } as Facts);
+  assert.deepEqual(
+    [
+      reported(true, { restore: {} }),
+      reported(true, { follow: {} }),
+      reported(false, { restore: {} }),
+      reported(true, {}),
+    ],
+    [[lock], [lock], all, all],
+  );
+});
+
+test('an object that asks for the database of another namespace learns nothing about its users', () => {
+  const outcome = { users: [], trouble: { reason: 'NameTaken', message: 'The name is taken.' } } as const;
+  assert.deepEqual(withRestrictions({ ...request, namespace: 'b' }, outcome, [lock], NO_CHANGES), outcome);
+});
+
+test('an object has no outcome while its restriction is left to the next reconcile', () => {
+  assert.equal(withRestrictions(request, { users: ['stays'] }, [lock], undefined), undefined);
+});
