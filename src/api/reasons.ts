@@ -90,8 +90,7 @@ export const CONDITIONS = {
   Degraded: {
     means: 'members are missing, or intervention is required',
     reasons: {
-      Refused:
-        'the API server or a member has permanently rejected a change; the message says which one, and why',
+      Refused: 'a change is rejected or has to wait; the message says which one, and why',
       AsExpected: 'nothing is wrong',
     },
   },

@@ -13,7 +13,7 @@ export const lockedOut: Rule = ({ group, members }) => {
   if (group || closed.length === 0) return undefined;
   const hint = closed.every(({ blocker }) => blocker)
     ? ''
-    : ' A changed Secret reaches a pod within two minutes; a pod that you delete gets it at its next start.';
+    : ' A changed Secret reaches a pod within two minutes; a pod that you delete gets it at its next start. A backup lock delays the new password, and the agent’s log then names the holder.';
   return {
     state: 'LockedOut',
     message: `${names(closed)} cannot be queried, but may still be serving: ${describeMemberProblems(closed)}.${hint}`,

@@ -20,6 +20,7 @@ import { mayHaveServedUnseen } from '../facts/possibly-serving-members.ts';
 import { isCatchingUp, isTakingOver } from '../facts/write-blockers.ts';
 import { writesRejectedConditionOf } from '../facts/writes-rejected-condition.ts';
 import { lagMessage } from '../features/lag/decide.ts';
+import { waitingPasswords } from './waiting-passwords.ts';
 
 /**
  * Returns all conditions of the Mysql. Of the `failures`, only permanent ones are reported, since a retry
@@ -151,11 +152,13 @@ const previousStatus = ({ observed }: Facts, type: string): Condition['status'] 
  * users, or returns ''. The old message is kept while only request IDs and times differ, because otherwise
  * each status write would trigger another reconcile, endlessly.
  */
-function refusal({ observed, users, sharing }: Facts, failures: readonly Failure[]): string {
+function refusal(facts: Facts, failures: readonly Failure[]): string {
+  const { observed, users, sharing } = facts;
   const now = [
     ...failures.filter((failure) => failure.name === 'Permanent').map((failure) => failure.message),
     ...Object.entries(users?.refused ?? {}).map(([field, why]) => `${field}: ${why}`),
     ...(sharing?.waiting ? [`MysqlDatabases: ${sharing.waiting}`] : []),
+    ...waitingPasswords(facts),
   ]
     .join('; ')
     .slice(0, MAX_MESSAGE_CHARS);

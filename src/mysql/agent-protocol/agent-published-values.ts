@@ -13,6 +13,7 @@ import { notIdleReasonsCodec } from './idle-detection-codecs.ts';
 import { idleLockHolderCodec } from './idle-lock-holder-codec.ts';
 import { incompleteFullTextTables } from './incomplete-full-text-indexes-codec.ts';
 import { initSqlProgress } from './init-sql-progress-codec.ts';
+import { passwordWait } from './password-wait-codec.ts';
 import { comparison } from './promotion-comparison-codec.ts';
 import { endedBlockers, lag } from './replica-lag-codecs.ts';
 import { rootLogin } from './root-login-result-codec.ts';
@@ -78,6 +79,7 @@ const CODECS = {
    */
   probes: wordList,
   root: rootLogin,
+  password_wait: passwordWait,
   /**
    * The agent's observations that suggest writes that bypassed the binary log. The presence of this value
    * also shows that the agent supports comparing the members' data by checksum.

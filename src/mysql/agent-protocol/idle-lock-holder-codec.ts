@@ -6,9 +6,10 @@ import { isRecord } from '../../util/is-record.ts';
 import type { IdleHolder } from '../activity/describe-lock-holders.ts';
 import { type Codec, json } from './agent-value-codecs.ts';
 
+export const isLockHolder = (holder: unknown): boolean =>
+  holder === 'xa' ||
+  (isRecord(holder) && Number.isSafeInteger(holder.session) && typeof holder.user === 'string');
+
 export const idleLockHolderCodec: Codec<IdleHolder> = json(
-  ({ holder, object }) =>
-    typeof object === 'string' &&
-    (holder === 'xa' ||
-      (isRecord(holder) && Number.isSafeInteger(holder.session) && typeof holder.user === 'string')),
+  ({ holder, object }) => typeof object === 'string' && isLockHolder(holder),
 );

@@ -5,6 +5,8 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { SECRET_KEY, USER_ROOT_KEY } from '../../../api/secret-keys-and-values.ts';
+import { ALL_ACCOUNTS, holderIn } from '../../../mysql/activity/describe-lock-holders.ts';
+import { readLongHeldLocks } from '../../../mysql/locks/find-locks-blocking-account-changes.ts';
 import type { RotationPort } from '../../tasks/accounts/rotate-system-account-passwords.ts';
 import { readText } from '../pod-local-file-io.ts';
 import { digestOf } from '../secret-digest.ts';
@@ -35,7 +37,12 @@ export const rotationPort = ({ server, tools, folders: { credentials, run } }: P
   async setAccounts(signal) {
     const statements = await tools.run('accounts', { tool: 'accounts' }, signal);
     if (statements.exitCode !== 0) throw new Error(statements.errors.replace(LOG_TIMESTAMP, '').trim());
-    if ((await server.inSession(signal, (sql) => sql.value(BACKUP_LOCKS))) !== '0') return 'locked';
+    const wait = await server.inSession(signal, async (sql) => {
+      const isLocked = (await sql.value(BACKUP_LOCKS)) !== '0';
+      const holder = holderIn(ALL_ACCOUNTS, await readLongHeldLocks(sql));
+      return holder ? { holder } : isLocked && {};
+    });
+    if (wait) return wait;
     // The mysql client outlives the agent and continues after an error (--force), so it always reaches the
     // statement that restores super_read_only.
     const { exitCode, errors } = await tools.run(

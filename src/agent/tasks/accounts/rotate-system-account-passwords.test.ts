@@ -3,6 +3,8 @@ import { test } from 'node:test';
 import { DOWN, SECONDARY, TaskRun } from '../../../../test/support/agent.ts';
 import { type RotationPort, SystemPasswordRotation } from './rotate-system-account-passwords.ts';
 
+const WAIT = { holder: { session: 7, user: 'dump' } };
+
 /** Creates a member whose server has started with the Secret `a`. */
 function aMember() {
   const member = {
@@ -21,6 +23,7 @@ function aMember() {
     async setAccounts() {
       member.attempts.push(member.secret);
       if (member.outcome === 'refused') throw new Error('ERROR 1819');
+      if (member.outcome === 'locked') return WAIT;
       return member.outcome === 'never' ? new Promise(() => undefined) : member.outcome;
     },
   };
@@ -99,10 +102,32 @@ test('a refused Secret is tried less and less often, also after a start, and a c
   assert.deepEqual([member.attempts.join(''), member.run.publisher.changeCount], ['bbbbc', 0]);
 });
 
-test('a rotation that waits for a backup is tried in each full tick', async () => {
+test('a rotation that waits for a backup is tried in each full tick, and reported once', async () => {
   const member = aMember();
   member.outcome = 'locked';
   member.mount('b');
   await member.run.ticks(30, SECONDARY);
-  assert.deepEqual([member.attempts.length, member.run.logged], [6, []]);
+  const { logged, publisher } = member.run;
+  assert.deepEqual(
+    [member.attempts.length, logged, publisher.published('password_wait'), publisher.changeCount],
+    [6, ['the new passwords wait for the lock of session 7 of dump'], WAIT, 1],
+  );
+});
+
+test('the wait is over when the passwords are set or refused, or the old Secret is back', async () => {
+  for (const [outcome, secret] of [
+    ['set', 'b'],
+    ['refused', 'b'],
+    ['locked', 'a'],
+  ] as const) {
+    const member = aMember();
+    await member.run.ticks(5, SECONDARY);
+    member.outcome = 'locked';
+    member.mount('b');
+    await member.run.ticks(10, SECONDARY);
+    member.outcome = outcome;
+    member.mount(secret);
+    await member.run.ticks(10, SECONDARY);
+    assert.equal(member.run.publisher.published('password_wait'), undefined, outcome);
+  }
 });

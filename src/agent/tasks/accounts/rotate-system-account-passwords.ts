@@ -3,6 +3,8 @@
  * this, because each start applies the current Secret.
  */
 
+import { describeHolder } from '../../../mysql/activity/describe-lock-holders.ts';
+import type { PasswordWait } from '../../../mysql/agent-protocol/password-wait-codec.ts';
 import { messageOf } from '../../../util/error-message.ts';
 import { Background } from '../background-runner.ts';
 import { type Context, doubledBackoff, type Remembered, type Task, type Tick } from '../task-types.ts';
@@ -17,10 +19,10 @@ export interface RotationPort {
   lastStart(): { readonly id: number; readonly hasSecret: boolean };
   /**
    * Applies the Secret's passwords. On a secondary this lifts super_read_only briefly, and restores it even
-   * if the agent dies. Returns `locked`, without a change, while a backup holds its lock. Rejects if the
-   * Secret is incomplete or the server refuses a part of it.
+   * if the agent dies. Returns the wait, without a change, while a lock holds up changes of accounts.
+   * Rejects if the Secret is incomplete or the server refuses a part of it.
    */
-  setAccounts(signal: AbortSignal): Promise<'set' | 'locked'>;
+  setAccounts(signal: AbortSignal): Promise<'set' | PasswordWait>;
 }
 
 /**
@@ -56,8 +58,9 @@ export class SystemPasswordRotation {
   readonly task: Task = (tick) => {
     if (tick.state === 'DOWN' || !tick.isFull || this.isRunning) return;
     const secret = this.#port.secret();
-    const { start, secret: applied } = this.#appliedTo(tick, secret);
-    if (secret === applied) return;
+    const before = this.#appliedTo(tick, secret);
+    const { start } = before;
+    if (secret === before.secret) return this.#report(undefined);
     // A refused Secret is retried with backoff, because each attempt briefly lifts super_read_only on a
     // secondary. A changed Secret is tried at once.
     if (secret !== this.attempted) this.#resetBackoff();
@@ -68,7 +71,7 @@ export class SystemPasswordRotation {
     // A partly refused Secret still changes some accounts. Forget the old digest, so that reverting to the
     // old Secret counts as a change.
     this.#applied.set({ start });
-    this.#work.start((signal) => this.#rotate({ start, secret }, signal));
+    this.#work.start((signal) => this.#rotate(before, { start, secret }, signal));
   };
 
   #appliedTo({ connection }: Tick, secret: string): Applied {
@@ -85,19 +88,35 @@ export class SystemPasswordRotation {
     return applied;
   }
 
-  async #rotate(applied: Applied, signal: AbortSignal): Promise<void> {
+  async #rotate(before: Applied, applied: Applied, signal: AbortSignal): Promise<void> {
     const { log, notify } = this.#context;
     try {
       const outcome = await this.#port.setAccounts(signal);
       this.#resetBackoff();
-      if (outcome === 'locked') return;
+      this.#report(outcome === 'set' ? undefined : outcome);
+      // A wait has changed no account, so going back to the old Secret ends it.
+      if (outcome !== 'set') return this.#applied.set(before);
       this.#applied.set(applied);
       log('accounts set again: the Secret has changed');
       // Notify the reconciler, which could not log in with the new password until now.
       notify();
     } catch (error) {
+      this.#report(undefined);
       log(`accounts not set: ${messageOf(error)}`);
     }
+  }
+
+  /**
+   * Publishes the wait or its end. A new wait is logged too, because the reconciler cannot read published
+   * values while the operator's own password waits.
+   */
+  #report(wait: PasswordWait | undefined): void {
+    const { log, publish, published } = this.#context;
+    if (wait && JSON.stringify(wait) !== JSON.stringify(published('password_wait')))
+      log(
+        `the new passwords wait for the lock of ${wait.holder ? describeHolder(wait.holder) : 'a backup or a clone'}`,
+      );
+    publish('password_wait', wait, true);
   }
 
   #resetBackoff(): void {
