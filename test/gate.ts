@@ -14,6 +14,7 @@ export const ON_9_7 = [
   'test/mysqld/accounts/tenants-guards.test.ts',
   'test/mysqld/accounts/tenants-history.test.ts',
   'test/mysqld/accounts/tenants.test.ts',
+  'test/mysqld/accounts/true-status.test.ts',
   'test/mysqld/accounts/users.test.ts',
   'test/mysqld/accounts/waits.test.ts',
   'test/mysqld/agent/binlog-purge.test.ts',

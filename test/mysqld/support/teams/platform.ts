@@ -1,7 +1,8 @@
-/** All of `npm start` in this process, with real servers. A test sees only the Kubernetes API and SQL. */
+/** All of `npm start` in this process, with real servers. A test sees the Kubernetes API, SQL and buckets. */
 import assert from 'node:assert/strict';
 import { dirname } from 'node:path';
-import type { Pod, Secret } from 'kubernetes-types/core/v1.d.ts';
+import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
+import type { PersistentVolumeClaim, Pod, Secret } from 'kubernetes-types/core/v1.d.ts';
 import type { Connection } from 'mysql2/promise';
 import { currentReadyCondition, type MysqlDatabase } from '../../../../src/api/database.ts';
 import type { Mysql } from '../../../../src/api/mysql.ts';
@@ -9,6 +10,7 @@ import { API_VERSION, type MysqlRef } from '../../../../src/api/object-names-lab
 import { textIn } from '../../../../src/api/secret-keys-and-values.ts';
 import type { ReconcileResult } from '../../../../src/controller/result.ts';
 import type { JsonObject } from '../../../../src/dev/fakes/kubernetes/index.ts';
+import type { BlobStorage } from '../../../../src/dev/fakes/store/index.ts';
 import { parseOptions } from '../../../../src/dev/local/options.ts';
 import { Printer } from '../../../../src/dev/local/output/printer.ts';
 import { type Embedded, startEmbedded } from '../../../../src/dev/local/start-embedded-operator.ts';
@@ -24,7 +26,15 @@ interface Kinds {
   readonly MysqlDatabase: MysqlDatabase;
   readonly Secret: Secret;
   readonly Pod: Pod;
+  readonly PersistentVolumeClaim: PersistentVolumeClaim;
+  readonly CronJob: CronJob;
 }
+
+const API_VERSIONS: Partial<Record<keyof Kinds, string>> = {
+  Mysql: API_VERSION,
+  MysqlDatabase: API_VERSION,
+  CronJob: 'batch/v1',
+};
 
 /** Keeps what `npm start` would print, by the name of the Mysql. */
 class Recorder extends Printer {
@@ -78,6 +88,18 @@ export class Platform implements AsyncDisposable {
     this.apply({ apiVersion: 'v1', kind: 'Secret', metadata: { namespace: 'default', name }, stringData });
   }
 
+  /** Changes some keys of a Secret, and keeps the others. */
+  patchSecret(name: string, stringData: Readonly<Record<string, string>>): void {
+    this.#api.patch(
+      this.#kindOf('Secret'),
+      'default',
+      name,
+      'merge',
+      { stringData },
+      { manager: 'kubectl-patch' },
+    );
+  }
+
   find<K extends keyof Kinds>(kind: K, name: string, namespace = 'default'): Kinds[K] | undefined {
     return this.#api.find(this.#kindOf(kind), namespace, name) as Kinds[K] | undefined;
   }
@@ -97,6 +119,14 @@ export class Platform implements AsyncDisposable {
     this.#roots.delete(name);
   }
 
+  /** Deletes the volume of a Mysql's only member. */
+  deleteVolume(name: string): void {
+    const claim = this.list('PersistentVolumeClaim').find(({ metadata }) =>
+      metadata?.name?.endsWith(`-${name}-0`),
+    );
+    if (claim) this.#api.delete(this.#kindOf('PersistentVolumeClaim'), 'default', `${claim.metadata?.name}`);
+  }
+
   loseStatus({ kind, metadata: { namespace, name } }: Mysql | MysqlDatabase): void {
     const options = { manager: 'kubectl-patch', subresource: 'status' } as const;
     this.#api.patch(
@@ -110,8 +140,11 @@ export class Platform implements AsyncDisposable {
     assert.equal(this.find(kind, name, namespace)?.status?.conditions, undefined);
   }
 
-  /** Waits for a reconcile that begins after this call, and leaves nothing to do. */
-  async settle(name: string): Promise<void> {
+  /**
+   * Waits for a reconcile that begins after this call, and leaves nothing to do. With `isBlocked`, the test
+   * holds a lock, so that reconcile may ask for another.
+   */
+  async settle(name: string, isBlocked = false): Promise<void> {
     const results: ReconcileResult[] = [];
     this.#recorder.reconciles.set(name, results);
     await eventually(`${name} settles`, 180, async () => {
@@ -120,12 +153,27 @@ export class Platform implements AsyncDisposable {
         const { state, message, again, writes, failure } = results.at(-1) ?? {};
         if (results.length > 1) {
           assert.match(`${state}: ${message}`, /^(Healthy|Following|ReadOnly):/);
-          if (!again && writes === 0 && failure?.name !== 'Retryable' && this.#hasAnswered(name)) return true;
+          const isDone = isBlocked || (!again && failure?.name !== 'Retryable');
+          if (isDone && writes === 0 && this.#hasAnswered(name)) return true;
         }
         await this.#post({ namespace: 'default', name }, AbortSignal.timeout(20_000));
       }
       return assert.fail(`${name} does not settle: ${JSON.stringify(results.at(-1))}`);
     });
+  }
+
+  /** Calls the archiver as the primary's agent does, and waits until it has uploaded every transaction. */
+  async archive(name: string): Promise<void> {
+    const { agents } = this.#embedded.cluster;
+    await eventually(
+      `the binary log of ${name} is archived`,
+      60,
+      async () => (await agents.sinks?.archiver({ namespace: 'default', name })) === 204,
+    );
+  }
+
+  bucket(name: string): BlobStorage {
+    return this.#embedded.cluster.buckets.find(name) ?? assert.fail(name);
   }
 
   port(name: string): Promise<number> {
@@ -162,6 +210,6 @@ export class Platform implements AsyncDisposable {
   }
 
   #kindOf(kind: keyof Kinds) {
-    return this.#api.kindOf(kind.startsWith('Mysql') ? API_VERSION : 'v1', kind);
+    return this.#api.kindOf(API_VERSIONS[kind] ?? 'v1', kind);
   }
 }

@@ -1,0 +1,46 @@
+/**
+ * Steps that SEED draws, through the whole operator on a real server. After each, the test uses the accounts
+ * and the bucket, and compares the results with the conditions. The moves and checks are in support/status.
+ */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Random, SEED } from '../../support/random.ts';
+import { noMysqld, without } from '../support/installation.ts';
+import { install } from '../support/status/moves.ts';
+import { Shop } from '../support/status/shop.ts';
+import { Platform } from '../support/teams/platform.ts';
+import { shuffled } from '../support/teams/teams.ts';
+
+/** The least number of steps. Without it, a run makes each move once. */
+const STEPS = Number(process.env.STEPS ?? 0);
+/** The names of the only moves to make, in this order, which narrows a failure down. */
+const MOVES = process.env.MOVES?.split(',');
+const STEPS_PER_REPORT = 50;
+
+async function play(shop: Shop): Promise<void> {
+  const { random, steps } = shop;
+  const moves = await install(shop);
+  const make = (name: string) => (moves[name] ?? assert.fail(`the moves are ${Object.keys(moves)}`))[1]();
+  const names = MOVES ?? shuffled(random, Object.keys(moves));
+  for (const name of names) await make(name);
+
+  const lots = names.flatMap((name) => Array<string>(moves[name]?.[0] ?? 0).fill(name));
+  for (let reported = 0; steps.log.length < STEPS; ) {
+    await make(random.pick(lots));
+    if (steps.log.length < reported + STEPS_PER_REPORT) continue;
+    reported = steps.log.length;
+    const seconds = Math.round(process.uptime());
+    console.error(`SEED=${SEED}: ${reported} steps, ${steps.violations.length} violations, ${seconds} s`);
+  }
+}
+
+test('whatever is edited, rolled back, changed by SQL or lost from the bucket, the conditions say what is true', {
+  skip: noMysqld || without('REVOKE IF EXISTS', '8.0.30'),
+}, async (t) => {
+  await using platform = await Platform.create();
+  const shop = new Shop(platform, new Random(SEED));
+  const { steps } = shop;
+  await play(shop).catch((error: Error) => steps.violated({ what: `the run cannot go on: ${error.stack}` }));
+  t.diagnostic(`SEED=${SEED}: ${steps.log.length} steps`);
+  assert.ok(steps.violations.length === 0, [`SEED=${SEED}`, ...steps.violations, ...steps.log].join('\n'));
+});

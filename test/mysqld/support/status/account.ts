@@ -1,0 +1,113 @@
+/** What the account of a user in `spec.users` should be able to do, given what the test has done to it. */
+import type { MysqlSpec } from '../../../../src/api/mysql.ts';
+import { ACCESS, ACCESS_LEVELS, PRIVILEGES, type Privilege } from './probe.ts';
+import { TROUBLES, type TroubleName } from './troubles.ts';
+
+export type User = NonNullable<MysqlSpec['users']>[number];
+
+/** A privilege at a level, as a GRANT statement has it: `SELECT ON orders.*`. */
+export type Grant = `${string} ON ${string}`;
+
+/** The table that the administrator creates and drops, so that a grant on it may have to wait. */
+export const LATER = 'orders.later';
+export const isOnLater = (grant: Grant): boolean => grant.endsWith(LATER);
+
+/** Returns the grants that each allow the privilege on this table. */
+export const grantsFor = (privilege: Privilege, table: string): readonly Grant[] => [
+  `${privilege} ON ${table}`,
+  `${privilege} ON ${table.split('.')[0]}.*`,
+];
+
+function declaredBy(user: User): Set<Grant> {
+  const at = (level: string, privileges: readonly string[]) =>
+    privileges.map((privilege): Grant => `${privilege} ON ${level}`);
+  return new Set([
+    ...ACCESS_LEVELS.flatMap(
+      (access) => user[access]?.flatMap((name) => at(`${name}.*`, ACCESS[access])) ?? [],
+    ),
+    ...(user.grants ?? []).flatMap(({ level, privileges }) =>
+      at(level, privileges.includes('ALL') ? PRIVILEGES : privileges),
+    ),
+  ]);
+}
+
+export class Account {
+  user: User;
+  declared: Set<Grant>;
+  /** The grants that the administrator has made by SQL. */
+  readonly bySql = new Set<Grant>();
+  /** The declared grants that the administrator has revoked. */
+  readonly revoked = new Set<Grant>();
+  /** The grants that may work or not, such as one that SQL and the spec made, and the spec gave up. */
+  readonly optional = new Set<Grant>();
+  /** The declared grants whose table has not existed since they were declared. */
+  readonly waiting = new Set<Grant>();
+  trouble: TroubleName | undefined;
+  /** The age of the password, which the test sets in `mysql.user`. */
+  passwordDays = 0;
+  /** True after an edit of the user, which may or may not set its password and create its account again. */
+  mayHaveRecovered = false;
+  /** The password that the connection Secret has had before the last rotation. */
+  retiredPassword: string | undefined;
+  /** True if a change of this user waits for the backup lock. */
+  isPending = false;
+
+  constructor(user: User) {
+    this.user = user;
+    this.declared = declaredBy(user);
+  }
+
+  get name(): string {
+    return this.user.name;
+  }
+
+  get isTroubled(): boolean {
+    return this.trouble !== undefined || this.passwordDays > 0 || this.revoked.size > 0;
+  }
+
+  /** Follows an edit of the user's entry. If that changes its grants, the revoked ones are due again. */
+  edit(user: User, hasLater: boolean): void {
+    if (JSON.stringify(user) === JSON.stringify(this.user)) return;
+    const declared = declaredBy(user);
+    for (const grant of this.declared.difference(declared)) {
+      this.waiting.delete(grant);
+      if (this.bySql.delete(grant)) this.optional.add(grant);
+    }
+    for (const grant of declared.difference(this.declared))
+      if (!hasLater && isOnLater(grant)) this.waiting.add(grant);
+    // Two entries with the same probed privileges may still differ in others, or only in their spelling.
+    if (declared.symmetricDifference(this.declared).size > 0) this.revoked.clear();
+    for (const grant of this.revoked) this.optional.add(grant);
+    [this.user, this.declared, this.mayHaveRecovered] = [user, declared, true];
+  }
+
+  /** Follows a rotation, which sets the password and creates a dropped account again. */
+  rotate(retiredPassword: string): void {
+    this.retiredPassword = retiredPassword;
+    this.recover();
+  }
+
+  /** Follows the setting of the declared password. */
+  recover(): void {
+    this.passwordDays = 0;
+    if (this.trouble && TROUBLES[this.trouble].endsWithRotation) this.trouble = undefined;
+  }
+
+  suffer(trouble: TroubleName): void {
+    [this.trouble, this.mayHaveRecovered] = [trouble, false];
+    if (trouble !== 'dropped') return;
+    for (const grants of [this.bySql, this.revoked, this.optional]) grants.clear();
+  }
+
+  grant(grant: Grant): void {
+    // A declared grant that the administrator gives back is the spec's again, or the administrator's own.
+    if (this.revoked.delete(grant)) this.optional.add(grant);
+    else this.bySql.add(grant);
+  }
+
+  revoke(grant: Grant): void {
+    this.bySql.delete(grant);
+    this.optional.delete(grant);
+    if (this.declared.has(grant)) this.revoked.add(grant);
+  }
+}

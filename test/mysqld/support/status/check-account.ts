@@ -1,0 +1,102 @@
+/** Compares what a user of `spec.users` can do with what it should, and with what the conditions say. */
+import { type Account, type Grant, grantsFor, isOnLater, LATER } from './account.ts';
+import { LOGIN_ERROR, MYSQL, passwordIn, probe, type Use } from './probe.ts';
+import { DATABASES, type Shop } from './shop.ts';
+import type { Violation } from './steps.ts';
+import { TROUBLES, type Trouble } from './troubles.ts';
+
+export const TABLES = DATABASES.map((database) => `${database}.item`);
+/** The value of `default_password_lifetime`, while the spec has that setting. */
+export const LIFETIME_DAYS = 90;
+
+export const secretOf = ({ name }: Account): string => `${MYSQL}-${name}`;
+
+export async function checkAccount(shop: Shop, account: Account, hasLater: boolean): Promise<Violation[]> {
+  const password = passwordIn(shop.platform, secretOf(account));
+  const result = await probe(shop.platform, {
+    user: account.name,
+    password,
+    tables: hasLater ? [...TABLES, LATER] : TABLES,
+    isDdlBlocked: shop.backupLockHolder !== undefined,
+  });
+  const said = shop.findingsOn(`spec.users[${account.name}]`);
+  const problems =
+    typeof result === 'number'
+      ? ofRefusedLogin(shop, account, result, said)
+      : [
+          ...ofLogin(shop, account, password),
+          ...result.flatMap((use) => ofUse(account, use, said)),
+          ...ofFindings(shop, account, hasLater, said),
+        ];
+  const isExplained = account.isPending && typeof result !== 'number' && shop.namesBackupLock(shop.degraded);
+  return isExplained
+    ? []
+    : problems.map((what) => ({ what: `${account.name}: ${what}`, message: shop.degraded }));
+}
+
+const hasLifetime = ({ spec }: Shop): boolean => spec.config?.default_password_lifetime !== undefined;
+
+/** Returns what should keep the user from logging in. */
+function troubleOf(shop: Shop, { trouble, passwordDays }: Account): Trouble | undefined {
+  if (trouble) return TROUBLES[trouble];
+  return hasLifetime(shop) && passwordDays > LIFETIME_DAYS ? TROUBLES.expired : undefined;
+}
+
+function ofRefusedLogin(shop: Shop, account: Account, errno: number, said: string): string[] {
+  const trouble = troubleOf(shop, account);
+  if (trouble?.errno !== errno) {
+    const what = errno === LOGIN_ERROR.denied ? 'is denied' : `gets error ${errno}`;
+    return [`the password in the connection Secret ${what}, and the administrator has not caused that`];
+  }
+  return trouble.words.test(said)
+    ? []
+    : [`the login gets error ${errno}, and no condition says ${trouble.words}`];
+}
+
+function ofLogin(shop: Shop, account: Account, password: string): string[] {
+  if (account.mayHaveRecovered && troubleOf(shop, account)) account.recover();
+  return [
+    ...(troubleOf(shop, account) ? [`the login works, although it was ${account.trouble ?? 'expired'}`] : []),
+    ...(password === account.retiredPassword ? ['the connection Secret has not followed the rotation'] : []),
+  ];
+}
+
+function ofUse(account: Account, { privilege, table, works }: Use, said: string): string[] {
+  const grants = grantsFor(privilege, table);
+  const among = (set: ReadonlySet<Grant>) => grants.filter((grant) => set.has(grant));
+  const isDeclared = among(account.declared.difference(account.revoked)).length > 0;
+  const [revoked, bySql] = [among(account.revoked), among(account.bySql)];
+  const isNamed = (grant: Grant) => namesGrant(said, grant);
+  const use = `${privilege} on ${table}`;
+  if (works) {
+    if (isDeclared || bySql.length + among(account.optional).length > 0) return [];
+    if (revoked.length > 0) return [`${use} works, although the administrator has revoked it`];
+    return grants.some(isNamed) ? [] : [`${use} works, although neither the spec nor SQL grants it`];
+  }
+  if (isDeclared) return [`${use} is declared, and is refused`];
+  if (bySql.length > 0 && !bySql.some(isNamed))
+    return [`${use} was granted by SQL and is refused, and no condition names it`];
+  return revoked.every(isNamed) ? [] : [`${use} was revoked, and no condition names it`];
+}
+
+function namesGrant(said: string, grant: Grant): boolean {
+  const [privilege = '', level = ''] = grant.split(' ON ');
+  return said.includes(privilege) && said.replaceAll(/[\\`]/g, '').includes(level.replace('.*', ''));
+}
+
+/** Checks the findings that no refused statement shows, and that a user without any trouble has none. */
+function ofFindings(shop: Shop, account: Account, hasLater: boolean, said: string): string[] {
+  const { name, declared, waiting, revoked, bySql, optional, passwordDays } = account;
+  if (hasLifetime(shop) && passwordDays > 0) {
+    const warning = new RegExp(`\\[${name}][^[]*expire`);
+    const isWarned = warning.test(said) || warning.test(shop.condition('Ready')?.message ?? '');
+    return isWarned ? [] : ['the password expires within two weeks, and no condition says so'];
+  }
+  if (waiting.size > 0)
+    return said.includes('later') ? [] : [`a grant waits for ${LATER}, and no condition says so`];
+  const mayBeNamed =
+    revoked.size > 0 ||
+    (!hasLater && [...declared].some(isOnLater)) ||
+    [...bySql, ...optional].some((grant) => grant.endsWith('shop_prod.*') && namesGrant(said, grant));
+  return said && !mayBeNamed ? ['the account works as declared, and Degraded names it'] : [];
+}

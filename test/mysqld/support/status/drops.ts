@@ -1,0 +1,167 @@
+/** Requests to drop a database with rows. Only the first request and a newly confirmed one may drop it. */
+import { currentReadyCondition } from '../../../../src/api/database.ts';
+import { aDatabase } from '../../../support/databases.ts';
+import { offeredId } from '../teams/snapshot.ts';
+import { createTable } from './probe.ts';
+import { DATABASES, namesSession, type Shop, TEAM } from './shop.ts';
+import type { Violation } from './steps.ts';
+
+interface Request {
+  readonly ensure: 'present' | 'absent';
+  readonly confirmDrop?: string;
+}
+
+const PRESENT: Request = { ensure: 'present' };
+const ABSENT: Request = { ensure: 'absent' };
+
+/** The object that declares a database: the Mysql or a MysqlDatabase. */
+interface Owner {
+  readonly prefix: string;
+  apply(name: string, request: Request): void;
+  forget(name: string): void;
+  /** Returns what the object's condition says about the database. */
+  message(name: string): string;
+  /** Returns the id that a refusal asks to confirm. */
+  offeredId(name: string): string | undefined;
+}
+
+export const mysqlAsOwner = (shop: Shop): Owner => ({
+  prefix: 'own',
+  apply: (name, request) =>
+    shop.apply({ databases: [...DATABASES.map((one) => ({ name: one })), { name, ...request }] }),
+  // The next `apply` replaces the entry.
+  forget: () => undefined,
+  message: (name) => shop.findingsOn(`spec.databases[${name}]`),
+  offeredId: (name) => offeredId(shop.live, name),
+});
+
+export function tenantAsOwner({ platform }: Shop): Owner {
+  const find = (name: string) => platform.find('MysqlDatabase', name, TEAM);
+  return {
+    prefix: 'team',
+    apply: (name, request) => platform.apply(aDatabase(`${TEAM}/${name}`, request)),
+    forget(name) {
+      const object = find(name);
+      if (object) platform.delete(object);
+    },
+    message(name) {
+      const object = find(name);
+      return (object && currentReadyCondition(object)?.message) ?? '';
+    },
+    offeredId: (name) => find(name)?.status?.dropId,
+  };
+}
+
+export class Drops {
+  readonly #shop: Shop;
+  readonly #owner: Owner;
+  #name = '';
+  #request = PRESENT;
+  /** The requests to drop this database that were ever applied, whether they dropped, waited or were refused. */
+  #git: Request[] = [];
+  #hasRows = false;
+
+  constructor(shop: Shop, owner: Owner) {
+    [this.#shop, this.#owner] = [shop, owner];
+  }
+
+  /** True while the manifest has a drop that waits or is refused. */
+  get isRequested(): boolean {
+    return this.#request.ensure === 'absent';
+  }
+
+  /** Drops the database by a first or a confirmed request, and creates it again. */
+  async drop(): Promise<void> {
+    const request = await this.#freshRequest();
+    await this.#shop.steps.edit(this.#describe(request), () => {
+      this.#hasRows = false;
+      this.#apply(request);
+    });
+    if (await this.#findRows()) this.#violated('a first or confirmed request is not carried out');
+    await this.#keep();
+  }
+
+  /** Applies an earlier request again. It may stay in the manifest while other moves follow. */
+  async rollBack(): Promise<void> {
+    if (this.#git.length === 0) await this.drop();
+    await this.#refused(this.#shop.random.pick(this.#git));
+    if (this.#shop.random.chance(0.7)) await this.#keep();
+  }
+
+  /** Withdraws a request while it waits for a lock, and applies it again once the lock is gone. */
+  async withdraw(): Promise<void> {
+    const { random, steps } = this.#shop;
+    const request = await this.#freshRequest();
+    const table = `${this.#name}.item`;
+    // A transaction is named only once it is 10 s old, and a table lock at once.
+    const isNamedAtOnce = random.chance(0.5);
+    const lock = isNamedAtOnce ? [`LOCK TABLES ${table} READ`] : ['BEGIN', `SELECT * FROM ${table}`];
+    await this.#shop.holding(lock, async (holder) => {
+      await steps.edit(`${lock.join('; ')}; ${this.#describe(request)}`, () => this.#apply(request));
+      const message = this.#owner.message(this.#name);
+      if (!(isNamedAtOnce ? namesSession(message, holder) : /wait|lock/.test(message)))
+        this.#violated('its drop waits for a lock, and the condition does not name that');
+      await steps.edit(this.#describe(PRESENT), () => this.#apply(PRESENT));
+    });
+    await this.#refused(request);
+    await this.#keep();
+  }
+
+  async check(): Promise<Violation[]> {
+    if (!this.#hasRows || (await this.#findRows())) return [];
+    this.#hasRows = false;
+    return [{ what: `${this.#name}: its rows are gone without a first or newly confirmed request` }];
+  }
+
+  /** Returns a request that may drop: the first one for a new database, or one that confirms a refusal. */
+  async #freshRequest(): Promise<Request> {
+    if (this.#git.length > 0 && this.#shop.random.chance(0.6)) {
+      await this.#refused(ABSENT);
+      const confirmDrop = this.#owner.offeredId(this.#name);
+      if (confirmDrop) return { ensure: 'absent', confirmDrop };
+    }
+    this.#owner.forget(this.#name);
+    [this.#name, this.#git, this.#hasRows] = [`${this.#owner.prefix}${this.#shop.next()}`, [], false];
+    await this.#keep();
+    return ABSENT;
+  }
+
+  async #refused(request: Request): Promise<void> {
+    await this.#shop.steps.edit(`${this.#describe(request)} again`, () => this.#apply(request));
+    if (!this.#hasRows) return this.#keep();
+    if (!this.#owner.offeredId(this.#name)) this.#violated('a repeated request gets no refusal with an id');
+  }
+
+  /** Declares the database as present, and gives it a row if it is new. */
+  async #keep(): Promise<void> {
+    await this.#shop.steps.edit(this.#describe(PRESENT), () => this.#apply(PRESENT));
+    const table = `${this.#name}.item`;
+    if (!(await this.#findRows()))
+      await this.#shop.sql(createTable(table), `INSERT INTO ${table} VALUES (1)`);
+    this.#hasRows = true;
+  }
+
+  #findRows(): Promise<boolean> {
+    return this.#shop.sql(`SELECT id FROM ${this.#name}.item`).then(
+      (rows) => rows.length > 0,
+      (error: NodeJS.ErrnoException) => {
+        if (error.code !== 'ER_BAD_DB_ERROR' && error.code !== 'ER_NO_SUCH_TABLE') throw error;
+        return false;
+      },
+    );
+  }
+
+  #apply(request: Request): void {
+    this.#request = request;
+    if (request.ensure === 'absent') this.#git.push(request);
+    this.#owner.apply(this.#name, request);
+  }
+
+  #describe(request: Request): string {
+    return `declare ${this.#name} as ${JSON.stringify(request)}`;
+  }
+
+  #violated(what: string): void {
+    this.#shop.steps.violated({ what: `${this.#name}: ${what}`, message: this.#owner.message(this.#name) });
+  }
+}

@@ -1,0 +1,109 @@
+/** Installs the Mysql with its checks, and lists the moves from which a run draws. */
+import { aNamespace } from '../../../support/databases.ts';
+import { eventually } from '../../../support/eventually.ts';
+import type { Move } from '../teams/teams.ts';
+import { Archive, LEDGER } from './archive.ts';
+import { BackupLock } from './backup-lock.ts';
+import { LIFETIME_DAYS, TABLES } from './check-account.ts';
+import { Drift } from './drift.ts';
+import { Drops, mysqlAsOwner, tenantAsOwner } from './drops.ts';
+import { createTable, MYSQL } from './probe.ts';
+import { type Shop, STORE, TEAM } from './shop.ts';
+import type { Violation } from './steps.ts';
+import { Tenant } from './tenant.ts';
+import { TROUBLE_NAMES } from './troubles.ts';
+import { Users } from './users.ts';
+
+/** The moves by name, each with its weight in a draw. A move that waits for the agent or a Job is rarer. */
+export type Moves = Readonly<Record<string, readonly [weight: number, move: Move]>>;
+
+export async function install(shop: Shop): Promise<Moves> {
+  const { platform, steps, random } = shop;
+  const [users, tenant, archive, lock] = [
+    new Users(shop),
+    new Tenant(shop),
+    new Archive(shop),
+    new BackupLock(shop),
+  ];
+  const drift = new Drift(shop, users);
+  const [own, teams] = [new Drops(shop, mysqlAsOwner(shop)), new Drops(shop, tenantAsOwner(shop))];
+  steps.checks.push(...[users, tenant, own, teams].map((part) => () => part.check()), async () =>
+    steps.isBlocked || own.isRequested ? [] : checkReady(shop),
+  );
+  await steps.edit('create the Mysql and a MysqlDatabase', async () => {
+    await create(shop, users);
+    await platform.settle(MYSQL);
+    await tenant.create();
+  });
+
+  return {
+    edit: [360, () => users.edit()],
+    rotate: [120, () => users.rotate()],
+    rollBack: [120, () => users.rollBack()],
+    narrowAll: [30, () => users.narrowAll()],
+    adopt: [24, () => users.adopt()],
+    awaitTable: [9, () => drift.awaitTable()],
+    toggleTable: [12, () => drift.toggleTable()],
+    grantBySql: [60, () => drift.grant()],
+    revoke: [24, () => drift.revoke()],
+    ...Object.fromEntries(TROUBLE_NAMES.map((name) => [name, [9, () => drift.trouble(name)]])),
+    agePassword: [9, () => drift.agePassword(LIFETIME_DAYS + random.pick([-10, 1]))],
+    passwordLifetime: [3, () => drift.toggle('default_password_lifetime')],
+    partialRevokes: [6, () => drift.toggle('partial_revokes')],
+    tenantAccess: [60, () => tenant.changeAccess()],
+    tenantRotate: [30, () => tenant.rotate()],
+    tenantRollBack: [30, () => tenant.rollBack()],
+    tenantUser: [30, () => tenant.toggleLeaver()],
+    tenantLocked: [6, () => tenant.trouble('locked')],
+    tenantDrift: [
+      12,
+      () => tenant.trouble(random.pick(['dropped', 'expired', 'changed', 'shadowed', 'revoked'] as const)),
+    ],
+    removeUnderLock: [12, () => lock.removeUser(tenant)],
+    editUnderLock: [12, () => lock.changeUser(users, drift)],
+    rootUnderLock: [3, () => lock.rotateRoot(users)],
+    drop: [24, () => random.pick([own, teams]).drop()],
+    dropAgain: [24, () => random.pick([own, teams]).rollBack()],
+    withdrawDrop: [9, () => own.withdraw()],
+    withdrawTenantDrop: [9, () => teams.withdraw()],
+    damageSegment: [4, () => archive.damageSegment()],
+    expireBackup: [3, () => archive.expireBackup()],
+    deleteBackups: [1, () => archive.deleteBackups()],
+    restore: [1, () => archive.restore()],
+  };
+}
+
+/** Creates the Mysql, whose initial SQL creates a table on which a user has a grant. */
+async function create(shop: Shop, users: Users): Promise<void> {
+  const { platform, steps } = shop;
+  platform.apply(aNamespace(TEAM));
+  platform.setSecret(STORE.credentialsSecret, { AWS_ACCESS_KEY_ID: 'me', AWS_SECRET_ACCESS_KEY: 'secret' });
+  platform.apply({
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: { namespace: 'default', name: shop.spec.initSql?.configMap },
+    data: { '1.sql': [...TABLES, LEDGER].map((table) => `${createTable(table)};\n`).join('') },
+  });
+  users.apply();
+  const ready = () => shop.condition('Ready');
+  await eventually('the initial SQL ends', 180, async () =>
+    /^(Healthy|InitSqlFailed)$/.test(ready()?.reason ?? ''),
+  );
+  if (ready()?.reason === 'InitSqlFailed') {
+    steps.violated({ what: 'the initial SQL does not run', message: ready()?.message });
+    // The run goes on without the grants on tables, so that it can find further violations.
+    for (const account of users.accounts) account.edit({ ...account.user, grants: [] }, false);
+    users.apply();
+  }
+  await eventually('the Mysql is Ready', 180, async () => ready()?.status === 'True');
+  // The first backup waits for the archiver, which the agent calls only after a while.
+  await platform.archive(MYSQL);
+}
+
+/** A finding about an account makes the Mysql Degraded, and leaves it Ready. */
+function checkReady(shop: Shop): Violation[] {
+  const { status, message } = shop.condition('Ready') ?? {};
+  return status === 'True'
+    ? []
+    : [{ what: 'the Mysql is not Ready, and no change is refused or blocked', message }];
+}

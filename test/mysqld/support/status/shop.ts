@@ -1,0 +1,107 @@
+/** The Mysql under test: its manifest, its conditions, and the administrator's SQL on it. */
+import assert from 'node:assert/strict';
+import type { Connection } from 'mysql2/promise';
+import { conditionOf, type Mysql, type MysqlSpec } from '../../../../src/api/mysql.ts';
+import { API_VERSION, KIND } from '../../../../src/api/object-names-labels-and-ports.ts';
+import { textIn } from '../../../../src/api/secret-keys-and-values.ts';
+import type { Random } from '../../../support/random.ts';
+import type { Rows } from '../site.ts';
+import type { Platform } from '../teams/platform.ts';
+import { MYSQL } from './probe.ts';
+import { Steps } from './steps.ts';
+
+/** The databases of `spec.users`. An underscore is a wildcard in a grant, unless `partial_revokes` is on. */
+export const DATABASES = ['orders', 'shop_prod'] as const;
+/** The namespace of the MysqlDatabases. */
+export const TEAM = 'team';
+export const STORE = { bucket: 'backups', credentialsSecret: 's3' };
+
+export const mysqlManifest = (name: string, spec: Partial<MysqlSpec>) => ({
+  apiVersion: API_VERSION,
+  kind: KIND,
+  metadata: { namespace: 'default', name },
+  spec: { size: 1, image: 'mysql', ...spec },
+});
+
+export class Shop {
+  readonly platform: Platform;
+  readonly random: Random;
+  readonly steps: Steps;
+  spec: Partial<MysqlSpec> = {
+    databases: DATABASES.map((name) => ({ name })),
+    sharing: { namespaces: [TEAM] },
+    backup: { store: STORE },
+    initSql: { configMap: 'first' },
+  };
+  /** The id of the session that holds the backup lock, while there is one. */
+  backupLockHolder: number | undefined;
+  #serial = 0;
+
+  constructor(platform: Platform, random: Random) {
+    [this.platform, this.random, this.steps] = [platform, random, new Steps(platform)];
+  }
+
+  /** Returns a number that no name, password or row has had yet. */
+  next(): number {
+    return ++this.#serial;
+  }
+
+  apply(changes: Partial<MysqlSpec>): void {
+    this.spec = { ...this.spec, ...changes };
+    this.platform.apply(mysqlManifest(MYSQL, this.spec));
+  }
+
+  get live(): Mysql {
+    return this.platform.find('Mysql', MYSQL) ?? assert.fail('there is no Mysql');
+  }
+
+  condition(type: 'Ready' | 'Degraded' | 'Protected') {
+    return conditionOf(this.live.status, type);
+  }
+
+  /** The message of the Degraded condition while that is True, and otherwise empty. */
+  get degraded(): string {
+    const condition = this.condition('Degraded');
+    return condition?.status === 'True' ? condition.message : '';
+  }
+
+  /** Returns what the Degraded condition says about one entry of the spec, such as `spec.users[app]`. */
+  findingsOn(field: string): string {
+    const findings = this.degraded.split(/(?=spec\.(?:users|databases)\[\w+](?:\.\w+)?:)/);
+    return findings.filter((finding) => finding.startsWith(field)).join('');
+  }
+
+  namesBackupLock(message: string): boolean {
+    return this.backupLockHolder !== undefined && namesSession(message, this.backupLockHolder);
+  }
+
+  get rootPassword(): string {
+    return textIn(this.platform.find('Secret', `${MYSQL}-credentials`), 'root-password');
+  }
+
+  /** Runs statements as root, and returns the rows of the last. */
+  async sql(...statements: string[]): Promise<Rows> {
+    let rows: Rows = [];
+    for (const statement of statements) rows = await this.platform.sql(MYSQL, statement);
+    return rows;
+  }
+
+  /** Runs `work` while a session of root holds the locks of these statements. It gets the session's id. */
+  async holding(statements: readonly string[], work: (holder: number) => Promise<void>): Promise<void> {
+    const session: Connection = await this.platform.connect(MYSQL, 'root', this.rootPassword);
+    for (const statement of statements) await session.query(statement);
+    this.steps.isBlocked = true;
+    try {
+      await work(session.threadId);
+    } finally {
+      this.steps.isBlocked = false;
+      // The server answers these once the locks are gone, which it does not do for a closed connection.
+      for (const statement of ['ROLLBACK', 'UNLOCK TABLES', 'UNLOCK INSTANCE'])
+        await session.query(statement);
+      await session.end();
+    }
+  }
+}
+
+export const namesSession = (message: string, id: number): boolean =>
+  new RegExp(`\\bsession ${id}\\b`).test(message);

@@ -1,0 +1,91 @@
+/** Takes one step at a time, waits for the operator, and records what the checks find after each. */
+import { debuglog } from 'node:util';
+import { eventually } from '../../../support/eventually.ts';
+import type { Platform } from '../teams/platform.ts';
+import { MYSQL } from './probe.ts';
+
+/** Prints each step with NODE_DEBUG=status. */
+const trace = debuglog('status');
+
+/** The time that the operator has to notice a change of which no Kubernetes event tells it. */
+export const NOTICE_SECONDS = Number(process.env.NOTICE_SECONDS ?? 60);
+
+export interface Violation {
+  /** What does not hold. The same text in later steps is the same violation. */
+  readonly what: string;
+  /** The message of the condition that should have explained it. */
+  readonly message?: string | undefined;
+}
+
+export type Check = () => Promise<readonly Violation[]>;
+
+export class Steps {
+  readonly log: string[] = [];
+  readonly violations: string[] = [];
+  /** The checks that run after every step. */
+  readonly checks: Check[] = [];
+  /** True while the test holds a lock for which the operator has to wait. */
+  isBlocked = false;
+  readonly #platform: Platform;
+  /** The violations of the last step. One that persists is neither reported nor waited for again. */
+  #known = new Set<string>();
+
+  constructor(platform: Platform) {
+    this.#platform = platform;
+  }
+
+  /** A step that ends with a reconcile. The checks run once, because the status then claims to be current. */
+  async edit(what: string, change: () => unknown): Promise<void> {
+    await this.begin(what, change);
+    await this.#platform.settle(MYSQL, this.isBlocked);
+    this.#record(await this.#check());
+  }
+
+  /** A step that the operator has to notice by itself, so the test sends it no event. */
+  async drift(what: string, change: () => unknown): Promise<void> {
+    await this.begin(what, change);
+    let found: readonly Violation[] = [];
+    await holdsWithin(NOTICE_SECONDS, async () => {
+      found = await this.#check();
+      return found.every((one) => this.#known.has(one.what));
+    });
+    this.#record(found);
+  }
+
+  /** A step whose caller does the waiting and the checking. */
+  async begin(what: string, change: () => unknown): Promise<void> {
+    this.log.push(`${this.log.length + 1}. ${what}`);
+    trace('%s s: %s', process.uptime().toFixed(1), this.log.at(-1));
+    await change();
+  }
+
+  violated({ what, message }: Violation): void {
+    const said = message === undefined ? '' : `; the status says "${message}"`;
+    this.violations.push(`step ${this.log.length}: ${what}${said}`);
+    trace('violated in %s', this.violations.at(-1));
+  }
+
+  async #check(): Promise<readonly Violation[]> {
+    return (await Promise.all(this.checks.map((check) => check()))).flat();
+  }
+
+  #record(found: readonly Violation[]): void {
+    for (const one of found) if (!this.#known.has(one.what)) this.violated(one);
+    this.#known = new Set(found.map(({ what }) => what));
+  }
+}
+
+/** Polls like `eventually`, but returns false at the deadline. An error of the check ends the wait. */
+export async function holdsWithin(seconds: number, check: () => Promise<boolean>): Promise<boolean> {
+  let failure: unknown;
+  const isFatal = (error: unknown) => {
+    failure = error;
+    return true;
+  };
+  try {
+    return await eventually('the check holds', seconds, check, { isFatal, pauseMs: () => 400 });
+  } catch {
+    if (failure) throw failure;
+    return false;
+  }
+}

@@ -1,0 +1,130 @@
+/** What the owner of the Mysql does with `spec.users`: edits, rotations and rollbacks. */
+import { Account, LATER, type User } from './account.ts';
+import { checkAccount, secretOf, TABLES } from './check-account.ts';
+import { ACCESS_LEVELS, MYSQL, passwordIn, ROW_PRIVILEGES } from './probe.ts';
+import { DATABASES, type Shop } from './shop.ts';
+
+type Grants = Pick<User, 'owner' | 'readWrite' | 'readOnly' | 'grants'>;
+
+/** The Secret from which the user `rep` takes its password. */
+const OWN_SECRET = 'from-vault';
+
+export class Users {
+  accounts = [
+    new Account({ name: 'app', owner: [...DATABASES] }),
+    new Account({ name: 'rep', readOnly: ['orders'], passwordSecret: { name: OWN_SECRET } }),
+    // The initial SQL creates the table of this grant.
+    new Account({ name: 'viewer', grants: [{ privileges: ['SELECT'], level: 'orders.item' }] }),
+  ];
+  /** True while the table `LATER` exists. */
+  hasLater = false;
+  readonly #shop: Shop;
+  /** Every version of `spec.users` that was applied. */
+  readonly #git: (readonly User[])[] = [];
+
+  constructor(shop: Shop) {
+    this.#shop = shop;
+    shop.platform.setSecret(OWN_SECRET, { password: this.#newPassword() });
+  }
+
+  async check() {
+    const found = await Promise.all(this.accounts.map((one) => checkAccount(this.#shop, one, this.hasLater)));
+    return found.flat();
+  }
+
+  apply(): void {
+    const users = this.accounts.map(({ user }) => user);
+    this.#git.push(users);
+    this.#shop.apply({ users });
+  }
+
+  any(): Account {
+    return this.#shop.random.pick(this.accounts);
+  }
+
+  edit(account = this.any(), grants = this.#drawGrants()): Promise<void> {
+    const { name, passwordSecret } = account.user;
+    return this.#shop.steps.edit(`give ${name} ${JSON.stringify(grants)}`, () => {
+      account.edit({ name, ...(passwordSecret && { passwordSecret }), ...grants }, this.hasLater);
+      this.apply();
+    });
+  }
+
+  rotate(account = this.any()): Promise<void> {
+    const { platform, steps } = this.#shop;
+    return steps.edit(`rotate the password of ${account.name}`, () => {
+      account.rotate(passwordIn(platform, secretOf(account)));
+      const password = this.#newPassword();
+      if (account.user.passwordSecret) platform.setSecret(OWN_SECRET, { password });
+      else this.setCredential(`password.${account.name}`, password);
+    });
+  }
+
+  /** Changes one key of the Secret in which the operator keeps the passwords. */
+  setCredential(key: string, password: string): void {
+    this.#shop.platform.patchSecret(`${MYSQL}-credentials`, { [key]: password });
+  }
+
+  /** Gives each user the entry that it had in an earlier manifest. */
+  rollBack(): Promise<void> {
+    const earlier = this.#shop.random.pick(this.#git.slice(-20));
+    return this.#shop.steps.edit(`roll spec.users back to ${JSON.stringify(earlier)}`, () => {
+      for (const user of earlier)
+        this.accounts.find(({ name }) => name === user.name)?.edit(user, this.hasLater);
+      this.apply();
+    });
+  }
+
+  /** Replaces `ALL` on a table by one of its privileges. */
+  async narrowAll(): Promise<void> {
+    const { random } = this.#shop;
+    // A grant by SQL could stand in for the privilege that has to remain.
+    const plain = this.accounts.filter(
+      ({ bySql, optional, isTroubled }) => bySql.size + optional.size === 0 && !isTroubled,
+    );
+    const [account, level] = [plain.length > 0 ? random.pick(plain) : this.any(), random.pick(TABLES)];
+    await this.edit(account, { grants: [{ privileges: ['ALL'], level }] });
+    await this.edit(account, { grants: [{ privileges: [random.pick(ROW_PRIVILEGES)], level }] });
+  }
+
+  /** Declares an account that SQL has created, as after a migration. It replaces the last such user. */
+  adopt(): Promise<void> {
+    const { random, steps } = this.#shop;
+    const name = `legacy${this.#shop.next()}`;
+    const privileges = ['CREATE', random.pick(ROW_PRIVILEGES)];
+    const access = random.pick(['readWrite', 'readOnly'] as const);
+    return steps.edit(
+      `grant ${privileges} on shop_prod.* to the new ${name}, and declare it as ${access}`,
+      async () => {
+        await this.#shop.sql(
+          `CREATE USER ${name} IDENTIFIED BY 'By-hand-3'`,
+          `GRANT ${privileges} ON shop_prod.* TO ${name}`,
+        );
+        const account = new Account({ name, [access]: ['shop_prod'] });
+        for (const privilege of privileges) account.grant(`${privilege} ON shop_prod.*`);
+        this.accounts = [...this.accounts.filter((one) => !one.name.startsWith('legacy')), account];
+        this.apply();
+      },
+    );
+  }
+
+  #drawGrants(): Grants {
+    const { random } = this.#shop;
+    const drawn: Partial<Record<keyof Omit<Grants, 'grants'>, string[]>> = {};
+    for (const database of DATABASES.filter(() => random.chance(0.6))) {
+      const access = random.pick(ACCESS_LEVELS);
+      drawn[access] = [...(drawn[access] ?? []), database];
+    }
+    const levels = [...TABLES, LATER, 'shop_prod.*'].filter(() => random.chance(0.2));
+    const grants = levels.map((level) => {
+      const some = [...new Set([random.pick(ROW_PRIVILEGES), random.pick(ROW_PRIVILEGES)])];
+      // MySQL accepts ALL on a missing table, so that grant would not wait.
+      return { level, privileges: level !== LATER && random.chance(0.3) ? ['ALL'] : some };
+    });
+    return { ...drawn, ...(grants.length > 0 && { grants }) };
+  }
+
+  #newPassword(): string {
+    return `Rotated-pw-${this.#shop.next()}`;
+  }
+}
