@@ -3,7 +3,7 @@
  * the history of Git or Helm, so a rollback can bring it back. The server cannot always record it, because a
  * drop also waits while the server takes no writes.
  */
-import type { MysqlDatabase, MysqlDatabaseStatus } from './database.ts';
+import type { MysqlDatabaseSpec, MysqlDatabaseStatus } from './database.generated.ts';
 import type { Mysql, MysqlStatus } from './mysql.ts';
 
 export type DropRequest = NonNullable<MysqlStatus['dropRequests']>[number];
@@ -42,6 +42,12 @@ export function dropRequestsOf({ spec, status }: Mysql): DropRequest[] {
     ...withdrawn.slice(-MAX_WITHDRAWN).map((one) => ({ ...one, withdrawn: true })),
     ...current.filter((one) => !withdrawnKeys.has(keyOf(one))),
   ];
+}
+
+/** The parts of a MysqlDatabase that hold its drop requests. */
+interface MysqlDatabase {
+  readonly spec: MysqlDatabaseSpec;
+  readonly status?: MysqlDatabaseStatus;
 }
 
 /** Identifies a MysqlDatabase's drop request by its confirmDrop. Undefined if it requests no drop. */
