@@ -65,9 +65,9 @@ export class Shop {
     return condition?.status === 'True' ? condition.message : '';
   }
 
-  /** Returns what the Degraded condition says about one entry of the spec, such as `spec.users[app]`. */
-  findingsOn(field: string): string {
-    const findings = this.degraded.split(/(?=spec\.(?:users|databases)\[\w+](?:\.\w+)?:)/);
+  /** Returns what a message says about one entry of the spec, such as `spec.users[app]`. */
+  findingsOn(field: string, message = this.degraded): string {
+    const findings = message.split(/(?=spec\.(?:users|databases)\[\w+](?:\.\w+)?:)/);
     return findings.filter((finding) => finding.startsWith(field)).join('');
   }
 

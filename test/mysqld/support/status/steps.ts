@@ -1,7 +1,7 @@
 /** Takes one step at a time, waits for the operator, and records what the checks find after each. */
 import { debuglog } from 'node:util';
 import { eventually } from '../../../support/eventually.ts';
-import type { Platform } from '../teams/platform.ts';
+import { isDone, type Platform } from '../teams/platform.ts';
 import { MYSQL } from './probe.ts';
 
 /** Prints each step with NODE_DEBUG=status. */
@@ -37,7 +37,8 @@ export class Steps {
   /** A step that ends with a reconcile. The checks run once, because the status then claims to be current. */
   async edit(what: string, change: () => unknown): Promise<void> {
     await this.begin(what, change);
-    await this.#platform.settle(MYSQL, this.isBlocked);
+    // While the operator waits for a lock, each reconcile asks for another.
+    await this.#platform.settle(MYSQL, this.isBlocked ? ({ writes }) => writes === 0 : isDone);
     this.#record(await this.#check());
   }
 

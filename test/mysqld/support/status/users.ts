@@ -57,6 +57,8 @@ export class Users {
       const password = this.#newPassword();
       if (account.user.passwordSecret) platform.setSecret(OWN_SECRET, { password });
       else this.setCredential(`password.${account.name}`, password);
+      // As the manual advises, an annotation has the new password applied at once.
+      platform.patch(MYSQL, { metadata: { annotations: { rotation: `${this.#shop.next()}` } } });
     });
   }
 

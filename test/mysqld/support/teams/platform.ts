@@ -36,6 +36,10 @@ const API_VERSIONS: Partial<Record<keyof Kinds, string>> = {
   CronJob: 'batch/v1',
 };
 
+/** True if the reconciler asks for no further reconcile, so that the status is its last word. */
+export const isDone = ({ again, failure }: ReconcileResult): boolean =>
+  !again && failure?.name !== 'Retryable';
+
 /** Keeps what `npm start` would print, by the name of the Mysql. */
 class Recorder extends Printer {
   readonly reconciles = new Map<string, ReconcileResult[]>();
@@ -141,20 +145,22 @@ export class Platform implements AsyncDisposable {
   }
 
   /**
-   * Waits for a reconcile that begins after this call, and leaves nothing to do. With `isBlocked`, the test
-   * holds a lock, so that reconcile may ask for another.
+   * Waits for a reconcile that begins after this call, and whose result is final. By default, that is one that
+   * has found nothing to do.
    */
-  async settle(name: string, isBlocked = false): Promise<void> {
+  async settle(
+    name: string,
+    isFinal = (result: ReconcileResult) => isDone(result) && result.writes === 0,
+  ): Promise<void> {
     const results: ReconcileResult[] = [];
     this.#recorder.reconciles.set(name, results);
     await eventually(`${name} settles`, 180, async () => {
       // the first one may have been running already
       for (let round = 0; round < 3; round += 1) {
-        const { state, message, again, writes, failure } = results.at(-1) ?? {};
-        if (results.length > 1) {
-          assert.match(`${state}: ${message}`, /^(Healthy|Following|ReadOnly):/);
-          const isDone = isBlocked || (!again && failure?.name !== 'Retryable');
-          if (isDone && writes === 0 && this.#hasAnswered(name)) return true;
+        const last = results.at(-1);
+        if (last && results.length > 1) {
+          assert.match(`${last.state}: ${last.message}`, /^(Healthy|Following|ReadOnly):/);
+          if (isFinal(last) && this.#hasAnswered(name)) return true;
         }
         await this.#post({ namespace: 'default', name }, AbortSignal.timeout(20_000));
       }
