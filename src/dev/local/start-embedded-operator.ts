@@ -253,7 +253,8 @@ function showReadiness({ api }: EmbeddedCluster, show: Printer, servers: Servers
     if (!servers) return;
     const begins = (type: string) => holds(object, type) && !holds(before, type);
     const showClient = (service: string) => (port: number) => {
-      const secret = api.find(api.kindOf('v1', 'Secret'), namespace, secretName(name));
+      const source = textAt(object, 'spec', 'credentialsSecret') ?? secretName(name);
+      const secret = api.find(api.kindOf('v1', 'Secret'), namespace, source);
       const password = valueIn(secret as Secret | undefined, SECRET_KEY.root) ?? '';
       show.client(`${namespace}/${service}`, servers.client, port, password);
     };

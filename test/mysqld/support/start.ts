@@ -53,6 +53,16 @@ export class Start {
     return eventually('an answer', 90, () => sqlAs('root', String(password), Number(port), statements));
   }
 
+  /** Returns the `mysql` command of the first Mysql, which the terminal and the status page both show. */
+  async printedCommand(): Promise<string> {
+    await this.reported('client');
+    const { page } = await this.reported('page');
+    const html = await (await fetch(String(page))).text();
+    return JSON.parse(
+      /"client":("(?:[^"\\]|\\.)*")/.exec(html)?.[1] ?? assert.fail('the page has no command'),
+    );
+  }
+
   /** Presses a button of the page. */
   async press(button: string): Promise<void> {
     const { page } = await this.reported('page');
