@@ -45,6 +45,12 @@ spec:
             description: Whether its backups are current,
           }
         - { name: Secret, type: string, jsonPath: .status.binding.name, description: Connection Secret of the first user }
+        - {
+            name: Change,
+            type: string,
+            jsonPath: '.status.conditions[?(@.reason=="Refused")].reason',
+            description: Refused while a change is not applied; the message of Ready says which one,
+          }
         - { name: Image, type: string, jsonPath: .spec.image, priority: 1, description: Desired image }
         - { name: Age, type: date, jsonPath: .metadata.creationTimestamp }
       schema:

@@ -477,7 +477,7 @@ describe('a custom resource', () => {
     assert.equal(body.kind, 'Table');
     assert.deepEqual(
       body.columnDefinitions.map((column: { name: string }) => column.name),
-      ['Name', 'Size', 'Ready', 'Primary', 'State', 'Protected', 'Secret', 'Image', 'Age'],
+      ['Name', 'Size', 'Ready', 'Primary', 'State', 'Protected', 'Secret', 'Change', 'Image', 'Age'],
     );
     assert.deepEqual(body.rows[0].cells.slice(0, 2), [name, 1]);
   });

@@ -30,8 +30,29 @@ describe('kubectl', { skip: requiresKubectl() }, () => {
       /mysql-seed unchanged|mysql-seed configured/,
     );
     const { output } = await api.kubectl('get', 'mysql', 'mysql-seed', '-o', 'wide');
-    assert.match(output, /^NAME +SIZE +READY +PRIMARY +STATE +PROTECTED +SECRET +IMAGE +AGE$/m);
+    assert.match(output, /^NAME +SIZE +READY +PRIMARY +STATE +PROTECTED +SECRET +CHANGE +IMAGE +AGE$/m);
     assert.match(output, /^mysql-seed +3 +.*mysql:5\.7 /m);
+  });
+
+  test('shows a refused change beside the state, and nothing for another cause of Degraded', async () => {
+    const rowWith = async (ready: string, degraded: string) => {
+      const rest = { message: '', lastTransitionTime: '2025-01-01T00:00:00Z' };
+      const conditions = [
+        { type: 'Ready', status: ready, reason: 'Healthy', ...rest },
+        { type: 'Degraded', status: 'True', reason: degraded, ...rest },
+      ];
+      const patch = [
+        '--subresource=status',
+        '--type=merge',
+        '-p',
+        JSON.stringify({ status: { conditions } }),
+      ];
+      const { code, output } = await api.kubectl('patch', 'mysql', 'mysql-seed', ...patch);
+      assert.equal(code, 0, output);
+      return (await api.kubectl('get', 'mysql', 'mysql-seed', '--no-headers')).output;
+    };
+    assert.match(await rowWith('False', 'Refused'), /^mysql-seed +3 +False +Healthy +Refused +\w+$/m);
+    assert.match(await rowWith('True', 'ReplicaLagging'), /^mysql-seed +3 +True +Healthy +\w+$/m);
   });
 
   test('prints a refusal as a sentence', async () => {

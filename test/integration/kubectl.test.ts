@@ -240,7 +240,7 @@ describe('kubectl', { skip: requiresKubectl() }, () => {
   test('lists by name, short name, category, label and field, with the columns of the kind', async () => {
     assert.match(
       await reported('get', 'mysql'),
-      /^NAME +SIZE +READY +PRIMARY +STATE +PROTECTED +SECRET +AGE\ndb +3 +/,
+      /^NAME +SIZE +READY +PRIMARY +STATE +PROTECTED +SECRET +CHANGE +AGE\ndb +3 +/,
     );
     assert.match(
       await reported('get', 'mysqls.example.com', '-o', 'wide'),

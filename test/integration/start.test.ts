@@ -244,7 +244,7 @@ describe('a person with kubectl', async () => {
       await reported('wait', '--for=condition=Ready', 'mysql/mysql-sample', '--timeout=50s');
       assert.match(
         await reported('get', 'mysql'),
-        /NAME\s+SIZE\s+READY\s+PRIMARY\s+STATE\s+PROTECTED\s+SECRET\s+AGE\nmysql-sample\s+3\s+True\s+mysql-sample-0\s+Healthy/,
+        /NAME\s+SIZE\s+READY\s+PRIMARY\s+STATE\s+PROTECTED\s+SECRET\s+CHANGE\s+AGE\nmysql-sample\s+3\s+True\s+mysql-sample-0\s+Healthy/,
       );
       assert.match(await reported('apply', '-f', 'crds/samples/mysql-sample.yaml'), /unchanged/);
       assert.match(

@@ -16,7 +16,7 @@ export const statesAndConditionsPage = (): string =>
     '',
     '## States',
     '',
-    'The state is the reason of the condition Ready, and the column STATE of `kubectl get mysql`.',
+    'The state is the reason of the condition Ready, and the column STATE of `kubectl get mysql`. A refused change makes Ready False in any state, even `Healthy`. The column CHANGE then shows `Refused`, and the message of Ready says which change is not applied.',
     '',
     ...table(
       ['State', 'Meaning'],
