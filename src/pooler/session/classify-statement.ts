@@ -51,7 +51,8 @@ const nameIn = (token: string): string => (token.startsWith('`') ? token.slice(1
 const START_TOKENS = 24;
 /** After these tokens, a name with empty parentheses is a table or a stored routine. */
 const BEFORE_OBJECT = words('. into insert replace ignore low_priority delayed call');
-const SETS_FOUND_ROWS = words('select ( table values do update');
+/** UPDATE is not among these, because it leaves FOUND_ROWS() alone if no row can match. */
+const SETS_FOUND_ROWS = words('select ( table values do');
 const SHOWN_BY_SELECT = words('tables databases schemas columns fields index keys variables collation');
 const MAY_RELEASE = words('drop deallocate unlock handler');
 const FLOW_CONTROL = words('if case loop while repeat');
@@ -150,7 +151,7 @@ export class QueryReader implements TokenListener {
     const before = this.#before;
     if (token === '(') this.#depth += 1;
     else if (token === ')') this.#depth -= 1;
-    else if (token === 'select' || token === 'update' || token === 'table') this.#readQueryBlock(token);
+    else if (token === 'select' || token === 'table') this.#readQueryBlock(token);
     else if (token === 'sql_calc_found_rows') found.calculatesFoundRows = true;
     if (before[0] === '(' && !BEFORE_OBJECT.has(before[2])) this.#readCall(before[1], token === ')');
     if (before[0] === '@' || (before[0] === '.' && before[2] === '@')) this.#readVariable(nameIn(token));
@@ -159,11 +160,14 @@ export class QueryReader implements TokenListener {
     this.#readArgument(this.#start[0], token);
   }
 
-  /** Notes a SELECT, TABLE or UPDATE that is not the statement's first word, but still sets FOUND_ROWS(). */
+  /**
+   * Notes a SELECT or TABLE that is not the statement's first word, but still sets FOUND_ROWS(). That of a
+   * CREATE TABLE IF NOT EXISTS may never run.
+   */
   #readQueryBlock(token: string): void {
     const [verb] = this.#start;
-    const isInsert = verb === 'insert' || verb === 'replace';
-    const copiesRows = isInsert ? token !== 'update' : verb === 'create' && token === 'select';
+    const fillsTable = verb === 'create' && token === 'select' && !this.#start.slice(2, 4).includes('if');
+    const copiesRows = verb === 'insert' || verb === 'replace' || fillsTable;
     this.#hasSelect ||= this.#depth === 0 && (verb === 'with' || copiesRows);
   }
 

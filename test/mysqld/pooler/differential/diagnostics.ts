@@ -19,7 +19,7 @@ export interface Statement extends Effects {
 /** Declares a statement whose first word shows its kind, as no comment has been added yet. */
 export function statement(sql: string, ...reads: readonly Diagnostic[]): Statement {
   if (/^(SHOW (COUNT\S+ )?(WARNINGS|ERRORS)|GET )/i.test(sql)) return { sql, reads, renews: ['row-count'] };
-  const isSelect = /^(SELECT|WITH|TABLE|VALUES|\()/.test(sql);
+  const isSelect = /^(SELECT|WITH|TABLE|VALUES|\()/.test(sql) && !/^WITH .*\) UPDATE /.test(sql);
   return { sql, reads, renews: isSelect ? DIAGNOSTICS : ['row-count', 'warnings'] };
 }
 
