@@ -6,6 +6,7 @@ import { command } from './protocol/commands.ts';
 import { COM } from './protocol/constants.ts';
 import type { Listener } from './protocol/response-stream-parser.ts';
 import type { ServerConnection } from './server-connection.ts';
+import { selectOf } from './session/restorable-variables.ts';
 import type { Session } from './session/session.ts';
 
 /** An ordinary account cannot read its own resource group, but it can read how often it has set one. */
@@ -22,5 +23,26 @@ export async function detectPermanentState(server: ServerConnection, session: Se
   // The response to the ping reports the variables that a failed statement has changed.
   const [, counted] = await server.run([command(COM.PING), ...count], listener);
   session.hasUncheckedCall = false;
-  if (counted && /[1-9]/.test(counted.rows[0]?.[1] ?? '1')) session.permanentPin = 'role';
+  if (!counted) return;
+  const changes = counted.rows[0]?.[1] ?? (await countWithoutLimits(server));
+  if (/[1-9]/.test(changes ?? '1')) session.permanentPin = 'role';
+}
+
+/**
+ * Reads the counter in a session whose sql_select_limit or max_join_size has hidden it. SHOW takes no hint
+ * and no LIMIT, so the limits are lifted for that statement. Returns undefined if the counter stays unknown.
+ */
+async function countWithoutLimits(server: ServerConnection): Promise<string | undefined> {
+  const [read] = await server.run([server.query(selectOf(['@@sql_select_limit', '@@sql_big_selects']))]);
+  const [limit, allowsBig] = read?.rows[0] ?? [];
+  if (!limit || !allowsBig) return undefined;
+  const set = (rows: string, big: string): Buffer =>
+    server.query(`SET SESSION sql_select_limit=${rows},sql_big_selects=${big}`);
+  const [, counted, restored] = await server.run([
+    set('1', '1'),
+    server.query(GROUP_CHANGES),
+    set(limit, allowsBig),
+  ]);
+  if (restored?.response.error) throw restored.response.error;
+  return counted?.rows[0]?.[1] ?? undefined;
 }

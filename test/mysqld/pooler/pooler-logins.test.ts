@@ -231,15 +231,20 @@ describe('logins through the pooler', { skip: noMysqld || without('probe', '8.0.
     );
     const STATE = "SELECT CONCAT(g, ' ', EXISTS (TABLE information_schema.OPTIMIZER_TRACE)) FROM own_group";
     const pooler = await bench.pooler({ serverConnections: 1 });
-    for (const sql of ["SET optimizer_trace = 'enabled=on'", 'CALL join_group()'])
+    const limited = 'SET sql_select_limit = 0, max_join_size = 100; CALL join_group()';
+    for (const sql of ["SET optimizer_trace = 'enabled=on'", 'CALL join_group()', limited])
       for (const next of ['reset', 'handover', 'quit']) {
-        const client = await bench.connect(pooler);
+        const client = await bench.connect(pooler, { multipleStatements: true });
         await client.query(sql);
         await client.query("SELECT 'secret'");
         if (next === 'reset') await client.reset();
         if (next !== 'quit') await pooler.releaseIdle();
         await client.end();
-        assert.equal(await value(await bench.connect(pooler), STATE), 'USR_default 0', `${sql}, ${next}`);
+        assert.equal(
+          await value(await bench.connect(pooler, { multipleStatements: true }), STATE),
+          'USR_default 0',
+          `${sql}, ${next}`,
+        );
       }
   });
 

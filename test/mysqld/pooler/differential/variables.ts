@@ -10,6 +10,14 @@ const CLOCK_RUNS = [
   'SELECT UTC_TIMESTAMP(6) >= latest FROM lib.clock',
 ];
 
+/** After a CALL, the pooler reads a status counter. The session's limits on results also apply to that. */
+const callUnder = (limit: string, value: number): string[] => [
+  `SET ${limit} = ${value}`,
+  'CALL lib.p_last_id(1)',
+  'SELECT @@sql_select_limit, @@max_join_size, @@sql_big_selects LIMIT 1',
+  `SET ${limit} = DEFAULT`,
+];
+
 const RESTORED = scenes(
   {},
   {
@@ -74,6 +82,13 @@ const RESTORED = scenes(
       COUNT,
       SESSION,
       'SET sql_select_limit = DEFAULT',
+    ],
+    'a CALL under sql_select_limit = 0': () => callUnder('sql_select_limit', 0),
+    'a CALL under a small max_join_size': () => callUnder('max_join_size', 100),
+    'a CALL under a limit, with results in UTF-16': () => [
+      'SET character_set_results = utf16',
+      ...callUnder('sql_select_limit', 0),
+      'SET NAMES utf8mb4',
     ],
     'autocommit off outside a transaction': () => ['SET autocommit = 0', SESSION, 'SET autocommit = 1'],
     USE: ({ own, spare }) => [`USE ${spare}`, ROWS, 'USE missing', SESSION, `USE ${own}`],
