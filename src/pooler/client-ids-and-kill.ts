@@ -6,16 +6,14 @@
 import { randomInt } from 'node:crypto';
 import { CLIENT_ATTRIBUTE } from '../mysql/pooler/procedure-names.ts';
 import type { Client } from './client-connection.ts';
+import { FIRST_ID, IDS_END } from './client-id-range.ts';
 import { interrupted } from './errors.ts';
 import { acquireLeaseForCommand, answerWithOk, forwardCommand } from './forward-command.ts';
 import type { SwitchoverGate } from './pause-during-switchover.ts';
+import { COM } from './protocol/constants.ts';
 import type { CommandHead } from './relay-packets.ts';
 import { type Traits, traitsOf } from './session/classify-statement.ts';
 
-/** The lowest connection id that the pooler assigns to a client. It is above the ids that servers reach. */
-const FIRST_ID = 2 ** 30;
-/** The exclusive upper bound of client ids. It keeps them positive for drivers that read them as signed. */
-const IDS_END = 2 ** 31;
 const KILL = traitsOf('KILL 0');
 
 export class Clients {
@@ -48,8 +46,11 @@ export class Clients {
     const serverId = await this.#serverIdOf(id);
     // Check again, because the target may have given up its server connection during the wait.
     if (this.#killWithoutServer(killer, id, isQuery)) return answerWithOk(killer);
-    const payload =
-      serverId === id ? head.payload : lease.server.query(`KILL ${isQuery ? 'QUERY ' : ''}${serverId}`);
+    // A prepared KILL is sent as text, which has the same response.
+    const isUnchanged = serverId === id && head.payload[0] !== COM.EXECUTE;
+    const payload = isUnchanged
+      ? head.payload
+      : lease.server.query(`KILL ${isQuery ? 'QUERY ' : ''}${serverId}`);
     await forwardCommand(killer, lease, head, payload, KILL);
   }
 

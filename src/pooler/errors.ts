@@ -18,6 +18,8 @@ export const ERRNO = {
   ACCESS_DENIED: 1045,
   UNKNOWN_COMMAND: 1047,
   SHUTDOWN: 1053,
+  SYNTAX: 1064,
+  UNKNOWN_THREAD: 1094,
   INIT_CONNECT_FAILED: 1184,
   TOO_MANY_OF_USER: 1203,
   USER_LIMIT: 1226,
@@ -79,6 +81,11 @@ export const unknownCommand = (): SqlError =>
     ERRNO.UNKNOWN_COMMAND,
     '08S01',
     'unknown command. Replication and clone need a direct connection',
+  );
+
+export const untranslatedKill = (id: number): SqlError =>
+  notSupported(
+    `the connection id ${id} is the pooler's, and is not translated in this form of KILL. Send KILL QUERY ${id} or KILL ${id} alone, with the id as a literal`,
   );
 
 const DIAGNOSTICS: Readonly<Record<Diagnostic, string>> = {

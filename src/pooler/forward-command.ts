@@ -3,6 +3,7 @@
  * the response.
  */
 import type { Client } from './client-connection.ts';
+import { killRefusalFor } from './client-id-range.ts';
 import type { Lease } from './connection-lease.ts';
 import { diagnosticsLost, ERRNO } from './errors.ts';
 import { SHAPES } from './protocol/commands.ts';
@@ -95,8 +96,9 @@ export async function forwardQuery(client: Client, head: CommandHead, reader: Qu
     if (lost) piece.fill(INVALID_SQL, reader.readAt[lost]);
   });
   session.begins(reader.traits);
-  const listener = lost ? listening(session, { syntaxError: diagnosticsLost(lost) }) : session;
-  const response = await respond(client, lease, head, listener);
+  const replaceError = (error: SqlError): SqlError | undefined =>
+    lost && error.errno === ERRNO.SYNTAX ? diagnosticsLost(lost) : killRefusalFor(error);
+  const response = await respond(client, lease, head, listening(session, { replaceError }));
   if (lost && response.results === 0) await clearWarnings(server, session);
   else session.ran(reader.traits, response);
 }
@@ -105,7 +107,7 @@ export async function respond(
   { session, wire }: Client,
   { server }: Lease,
   { payload }: CommandHead,
-  listener: Listener = session,
+  listener: Listener,
 ): Promise<ResponseStreamParser> {
   const response = new ResponseStreamParser(
     SHAPES.get(payload[0] ?? 0) ?? 'result',
@@ -141,9 +143,11 @@ export async function forwardCommand(
 ): Promise<ResponseStreamParser> {
   if (traits) client.session.begins(traits);
   await relayCommand(head, payload, client.wire, lease.server.wire);
-  const listener = REPEAT_COUNT.includes(payload[0] ?? 0)
-    ? listening(client.session, { warnings: client.session.diagnostics.count })
-    : client.session;
+  const listener = listening(client.session, {
+    warnings: REPEAT_COUNT.includes(payload[0] ?? 0) ? client.session.diagnostics.count : undefined,
+    // After a KILL in the form that the pooler translates, an unknown id is the true answer.
+    replaceError: (error) => (traits && !traits.kill ? killRefusalFor(error) : undefined),
+  });
   const response = await respond(client, lease, head, listener);
   client.session.ran(traits, response);
   return response;

@@ -3,6 +3,7 @@
  * connection, each statement is prepared there again at its first use.
  */
 import type { Client } from './client-connection.ts';
+import type { Clients } from './client-ids-and-kill.ts';
 import type { Lease } from './connection-lease.ts';
 import { notSupported, tooManyStatements } from './errors.ts';
 import { acquireLease, acquireLeaseForCommand, forwardCommand, Refused, respond } from './forward-command.ts';
@@ -41,12 +42,13 @@ export async function prepare(client: Client, head: CommandHead): Promise<void> 
  * Forwards COM_STMT_EXECUTE, COM_STMT_FETCH or COM_STMT_RESET, with the statement id translated to the
  * server's.
  */
-export async function useStatement(client: Client, head: CommandHead): Promise<void> {
+export async function useStatement(client: Client, head: CommandHead, clients: Clients): Promise<void> {
   const { statements } = client.session;
   const [code = 0] = head.payload;
   const statement = statements.get(idIn(head));
   if (!statement) return useUnknown(client, head);
   const traits = code === COM.EXECUTE ? statement.text.traits : undefined;
+  if (traits?.kill && head.rest === 0) return clients.kill(client, head, traits.kill);
   const binding = traits && statements.recordTypes(statement, head.payload, client.credentials.capabilities);
   try {
     const lease = await acquireLeaseForCommand(client, traits);

@@ -21,8 +21,6 @@ import {
 export type ResponseKind = 'result' | 'rows' | 'prepared' | 'text';
 type Phase = ResponseKind | 'columns' | 'columns-end' | 'definitions' | 'done';
 
-const ER_PARSE_ERROR = 1064;
-
 export interface Listener {
   /** Called with the OK or EOF packet that ends each statement of the command. */
   ended?(ending: ResultEndPacket): void;
@@ -34,8 +32,8 @@ export interface Listener {
   prepared?(id: number, parameters: number): number;
   /** If set, this value replaces the warning count in the response. */
   readonly warnings?: number | undefined;
-  /** If set, this error replaces a syntax error in the response. */
-  readonly syntaxError?: SqlError;
+  /** Returns the error to relay in place of the server's, if any. */
+  replaceError?(error: SqlError): SqlError | undefined;
   /** Called with each row. If this callback is set, rows are buffered whole instead of streamed. */
   row?(payload: Buffer): void;
 }
@@ -158,7 +156,7 @@ export class ResponseStreamParser {
   #fail(error: SqlError): Buffer | undefined {
     this.error = error;
     this.#phase = 'done';
-    return error.errno === ER_PARSE_ERROR ? this.#listener.syntaxError?.payload : undefined;
+    return this.#listener.replaceError?.(error)?.payload;
   }
 
   #begin(payload: Buffer): Buffer | undefined {

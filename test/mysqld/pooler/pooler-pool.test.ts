@@ -268,6 +268,27 @@ describe('the pool', { skip: noMysqld || without('probe', '8.0.21') }, () => {
     );
   });
 
+  test('a KILL whose id cannot be translated ends nothing, and its error names the form that works', async () => {
+    const pooler = await bench.pooler();
+    await blocker();
+    const [target, killer] = [
+      await bench.connect(pooler),
+      await bench.connect(pooler, { multipleStatements: true }),
+    ];
+    const outcome = value(target, WAITS).catch(({ errno }) => errno);
+    await untilBlocked(1);
+    const id = target.threadId;
+    const refusal = { errno: 1235, message: new RegExp(`Send KILL QUERY ${id} or KILL ${id} alone`) };
+    for (const sql of [`DO 1; KILL QUERY ${id}`, `KILL ${id}; DO 1`, `KILL QUERY ${id} + 0`])
+      await assert.rejects(killer.query(sql), refusal, sql);
+    await assert.rejects(killer.execute('KILL QUERY ?', [id]), refusal);
+    await assert.rejects(killer.query('DO 1; KILL 999999'), { errno: 1094 });
+    const [serverId, ...others] = await bench.sessionsOf('app', "STATE = 'User lock'");
+    assert.ok(serverId && others.length === 0);
+    await killer.query(`DO 1; KILL QUERY ${serverId}`);
+    assert.equal(await outcome, 1317);
+  });
+
   test('a KILL for a client that has not logged in yet is answered by the server', async () => {
     const pooler = await bench.pooler();
     const killer = await bench.connect(pooler);

@@ -3,11 +3,14 @@ import { statement } from './diagnostics.ts';
 import { COUNT, FAILS, IDS, INSERT, type Line, ROWS, type Scene, SESSION, scenes, ways } from './scene.ts';
 import { TLS_ONLY } from './schema.ts';
 import {
+  atOnce,
   changeUser,
   connect,
+  execute,
   fieldList,
   initDb,
   PING,
+  prepare,
   query,
   RESET,
   setOption,
@@ -19,6 +22,15 @@ import { FULL_PACKET_BYTES } from './wire.ts';
 const WARNS = 'SELECT 1 / 0, CAST(s AS SIGNED) FROM t ORDER BY id LIMIT 2';
 const UPDATE = 'UPDATE t SET v = 2 ORDER BY id LIMIT 3';
 const WARNINGS = query('SHOW WARNINGS');
+
+/** Reads a count that is too large for the pooler to restore, after a write that may leave it in place. */
+const largeCountAfter = (write: string): Line[] => [
+  setOption(0),
+  'SELECT 1 FROM lib.dozen a, lib.dozen b, lib.dozen c LIMIT 1499, 1',
+  query(statement(`${write}; SELECT FOUND_ROWS()`, 'found-rows')),
+  write,
+  statement('SELECT FOUND_ROWS()', 'found-rows'),
+];
 
 const READS: Readonly<Record<string, Scene['lines']>> = {
   'ROW_COUNT()': ({ pick }) => [
@@ -40,6 +52,19 @@ const READS: Readonly<Record<string, Scene['lines']>> = {
     INSERT,
     statement('SELECT /*!80000 FOUND_ROWS() */', 'found-rows'),
   ],
+  ...ways(
+    'a large FOUND_ROWS() after',
+    {
+      'an UPDATE that cannot match': () => largeCountAfter('UPDATE t SET v = 1 WHERE 0'),
+      'a WITH … UPDATE that cannot match': () =>
+        largeCountAfter('WITH c AS (SELECT 1) UPDATE t SET v = 1 WHERE 0'),
+      'an INSERT … SELECT that cannot match': () =>
+        largeCountAfter('INSERT INTO t (v) SELECT v FROM t WHERE 0'),
+      'a CREATE TABLE … SELECT of a table that exists': () =>
+        largeCountAfter('CREATE TABLE IF NOT EXISTS t SELECT 1 AS v'),
+    },
+    () => [],
+  ),
   'the counts of warnings': ({ pick }) => [
     pick(WARNS, FAILS),
     statement(pick('SELECT @@warning_count', 'SELECT @@session.error_count'), 'warnings'),
@@ -172,6 +197,13 @@ export const RESULT_SCENES: readonly Scene[] = [
   ),
   ...scenes(
     { isAlone: true },
-    { 'a query timeout': ({ login }) => [changeUser(login), timedOut(login), SESSION] },
+    {
+      'a query timeout': ({ login }) => [changeUser(login), timedOut(login, query), SESSION],
+      'a query timeout with a prepared KILL': ({ login, name }) => [
+        changeUser(login),
+        timedOut(login, (sql) => atOnce(prepare(name, sql), execute(name))),
+        SESSION,
+      ],
+    },
   ),
 ];

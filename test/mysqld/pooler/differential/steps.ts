@@ -174,15 +174,16 @@ export const KILLED = step('root: KILL its CONNECTION_ID()', async (client, { ro
 });
 
 /** A driver's query timeout: a second connection kills the statement, by the id of the first one's greeting. */
-export const timedOut = (login: Login): Step =>
-  step('a statement that KILL QUERY ends', async (client, { port, root }) => {
+export const timedOut = (login: Login, sending: (sql: string) => Step): Step =>
+  step('a statement that KILL QUERY ends', async (client, seat) => {
+    const { port, root } = seat;
     const sql = 'SELECT SLEEP(50) LIMIT 1';
     const second = new Client(port, { capabilities: ['tls'] });
     await second.logIn(login);
-    const kill = async (): Promise<Answer> => {
+    const kill = async (): Promise<Outcome> => {
       const running = `SELECT 1 FROM information_schema.PROCESSLIST WHERE INFO = '${sql}' AND STATE = 'User sleep'`;
       await eventually('it runs', 30, async () => (await root.query(running)).lines.includes('row %011'));
-      return second.query(`KILL QUERY ${client.id}`);
+      return sending(`KILL QUERY ${client.id}`).run({ ...seat, client: second });
     };
     const answers = await Promise.all([client.query(sql), kill()]).finally(() => second.quit());
     return { lines: answers.flatMap(({ lines }) => lines), tracked: [] };
