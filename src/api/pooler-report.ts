@@ -22,6 +22,7 @@ export type PinReason = keyof typeof PIN_REASONS;
 export const WAIT_CAUSES = {
   'pool-full': 'all server connections are in use',
   'account-limit': "the account's maxConnections are in use",
+  'slow-logins': 'earlier logins have failed, or still await the server',
   'no-primary': 'the primary is changing, waking or unreachable',
 } as const;
 export type WaitCause = keyof typeof WAIT_CAUSES;

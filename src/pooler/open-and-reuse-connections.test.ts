@@ -34,7 +34,8 @@ function aPod(t: TestContext) {
         return isFinal(FULL);
       };
     },
-    logIn: async () => (await connections.logIn({ user: 'app' } as Credentials, { uuid: undefined })).server,
+    logIn: async () =>
+      (await connections.logIn({ user: 'app' } as Credentials, { uuid: undefined }, true)).server,
   };
 }
 

@@ -80,9 +80,15 @@ export class Connections {
   /**
    * Logs in on an unused server connection, or on a new one. The pool must already have granted the caller a
    * slot, which is the right to one connection. Throws the server's error if the login is refused.
+   * A login that may be delayed must not reuse a connection, because SHOW PROCESSLIST in any session waits
+   * until a COM_CHANGE_USER has been answered.
    */
-  async logIn(credentials: Credentials, gate: Pick<SwitchoverGate, 'uuid'>): Promise<LoggedIn> {
-    const reused = this.#takeFree(credentials);
+  async logIn(
+    credentials: Credentials,
+    gate: Pick<SwitchoverGate, 'uuid'>,
+    mayReuse: boolean,
+  ): Promise<LoggedIn> {
+    const reused = mayReuse ? this.#takeFree(credentials) : undefined;
     try {
       if (reused) return await this.#orClose(reused, reused.changeUser(credentials));
     } catch (error) {

@@ -52,6 +52,10 @@ export class PasswordCache {
     });
   }
 
+  has({ user, password }: Pick<Credentials, 'user' | 'password'>): boolean {
+    return this.#known.get(user)?.includes(password) ?? false;
+  }
+
   /** Returns the guard for a client's own login. It always reaches the server, as on a direct connection. */
   guardForLogin({ user, password }: Credentials): LoginGuard {
     return async (attempt) => {
@@ -71,9 +75,9 @@ export class PasswordCache {
    * take turns, because simultaneous attempts would all fail before the first refusal is known.
    */
   guardForRepeatedLogin(credentials: Credentials): LoginGuard {
-    const { user, password } = credentials;
+    const { user } = credentials;
     const ifCached: LoginGuard = (attempt) =>
-      this.#known.get(user)?.includes(password)
+      this.has(credentials)
         ? this.guardForLogin(credentials)(attempt)
         : Promise.reject(accessDenied(user, 'the password is no longer valid; connect with the current one'));
     return (attempt) => {
@@ -119,7 +123,7 @@ export class PasswordCache {
 }
 
 /** Sets a key as the newest entry of the map, and evicts the oldest entry if the map is then too large. */
-function renew<Value>(map: Map<string, Value>, key: string, value: Value, maxSize: number): void {
+export function renew<Value>(map: Map<string, Value>, key: string, value: Value, maxSize: number): void {
   map.delete(key);
   map.set(key, value);
   const [oldest = key] = map.keys();

@@ -2,10 +2,12 @@
  * The pool of server connections. It grants connections to waiting clients and reclaims them from idle ones,
  * following the policies in the folder pool/.
  */
+import { setTimeout as pause } from 'node:timers/promises';
 import type { PinReason, PoolerReport, WaitCause } from '../api/pooler-report.ts';
 import { isAccountFull, waitTimedOut } from './errors.ts';
+import { LoginTurns } from './login-turns.ts';
 import { Connections, INTERNAL_TIMEOUT_MS, type LoggedIn } from './open-and-reuse-connections.ts';
-import type { LoginGuard } from './password-cache.ts';
+import type { LoginGuard, PasswordCache } from './password-cache.ts';
 import { SwitchoverGate, type SwitchoverGateOptions } from './pause-during-switchover.ts';
 import { type ConnectionPurpose, Queue, type Slot, type Waiter } from './pool/fair-wait-queue.ts';
 import {
@@ -33,6 +35,12 @@ export interface Granted extends LoggedIn {
   readonly slot: Slot;
 }
 
+interface LoginAttempt {
+  readonly logIn: (connections: Connections) => Promise<LoggedIn>;
+  readonly isFinal: (error: unknown) => boolean;
+  readonly mayBeDelayed: boolean;
+}
+
 interface Waiting extends Waiter {
   readonly deadline: number;
   readonly settle: (outcome: Slot | Error) => void;
@@ -58,6 +66,8 @@ const RELEASE_LIMITED_AFTER_MS = 500;
  * gets one of the open connections, instead of repeating the failed attempt at once.
  */
 const COOL_DOWN_MS = 100;
+/** The most logins of failing accounts at once: one with a refused password, and one with another. */
+const MAX_DELAYED_LOGINS = 2;
 const BUSY_SWEEP_INTERVAL_MS = 2;
 const SWEEP_INTERVAL_MS = 250;
 
@@ -67,35 +77,50 @@ export class Pool {
   readonly #settings: PoolerSettings;
   readonly #queue: Queue<Waiting>;
   readonly #connections: Connections;
+  /**
+   * The connection beyond the pod's share on which a pool of one tries the logins of failing accounts. Such a
+   * pool has no part that it could spare for them.
+   */
+  readonly #extra: Connections | undefined;
+  readonly #turns: LoginTurns;
   readonly #holders = new Set<Holder>();
   readonly #need: PoolDemand;
   /** The number of clients that have left the wait queue and are still logging in to the server. */
   #loggingIn = 0;
+  /** How many of those belong to failing accounts. A switchover does not wait for them. */
+  #delayedLogins = 0;
   #counts = { handovers: 0, waitTimeouts: 0 };
   #timer: { readonly id: NodeJS.Timeout; readonly ms: number } | undefined;
   #sweptAt = 0;
   #isClosed = false;
 
-  constructor(settings: PoolerSettings, options: Omit<SwitchoverGateOptions, 'passwordFile'>) {
+  constructor(
+    settings: PoolerSettings,
+    options: Omit<SwitchoverGateOptions, 'passwordFile'>,
+    passwords: PasswordCache,
+  ) {
     const passwordFile = settings.serverConnections > 1 ? settings.passwordFile : undefined;
     const size = settings.serverConnections - (passwordFile ? 1 : 0);
     const connections = new Connections(size, options.dial, options.certificates);
-    const queue = new Queue<Waiting>(size);
+    const half = Math.max(1, Math.floor(size / 2));
+    const queue = new Queue<Waiting>(size, half);
     const gate = new SwitchoverGate(
       { ...options, passwordFile },
       {
         isInUse: () => this.#isInUse,
         hasConnections: () => connections.size > 0,
         isDrained: () =>
-          this.#loggingIn === 0 &&
+          this.#loggingIn === this.#delayedLogins &&
           !this.#holders.values().some((one) => delaysSwitchover(one, performance.now())),
         keepOnly: (uuid, startedAt) =>
-          connections.destroy((one) => (one.uuid ?? uuid) !== uuid || one.openedAt < startedAt),
+          this.#destroy((one) => (one.uuid ?? uuid) !== uuid || one.openedAt < startedAt),
         changed: () => this.#tick(),
       },
     );
     this.#settings = settings;
     this.#connections = connections;
+    this.#extra = size === 1 ? new Connections(1, options.dial, options.certificates) : undefined;
+    this.#turns = new LoginTurns(Math.min(half, MAX_DELAYED_LOGINS), passwords);
     this.#queue = queue;
     this.gate = gate;
     this.releaseAfterMs = settings.releaseAfterMs ?? RELEASE_AFTER_MS;
@@ -114,7 +139,7 @@ export class Pool {
 
   async greeting(signal: AbortSignal): Promise<Greeting> {
     const greeting = await this.gate.greeting(this.#waitTimeoutMs, signal);
-    if (!greeting) throw this.#timedOut('');
+    if (!greeting) throw this.#timedOut(this.#causeFor(''));
     return greeting;
   }
 
@@ -131,27 +156,21 @@ export class Pool {
     const since = performance.now();
     const waiter = { account: credentials.user, since, work, deadline: since + this.#waitTimeoutMs };
     const isFinal = this.#connections.finalErrorCheck(credentials.user, this.#settings.accountFullMs);
-    for (;;) {
-      const slot = await this.#slotFor(waiter, signal);
-      try {
-        const loggedIn = await guard(() => this.#connections.logIn(credentials, this.gate));
-        this.gate.lastError = '';
-        if (!signal.aborted) return { slot, ...loggedIn };
-        loggedIn.server.quit(INTERNAL_TIMEOUT_MS);
-        this.#vacate(slot);
-      } catch (error) {
-        if (isFinal(error)) {
-          this.#vacate(slot);
-          throw error;
-        }
-        setTimeout(() => this.#vacate(slot), COOL_DOWN_MS);
-        if (isAccountFull(error)) this.#queue.renewLimit(waiter.account, performance.now());
-        else this.gate.failed(error);
-        if (performance.now() >= waiter.deadline) throw this.#timedOut(waiter.account);
-      } finally {
-        this.#loggingIn -= 1;
+    do {
+      using turn = await this.#turns.take(credentials, waiter.deadline - performance.now(), signal);
+      if (!turn) throw this.#timedOut('slow-logins');
+      const logIn = (connections: Connections): Promise<LoggedIn> =>
+        guard(() =>
+          this.#turns.record(credentials, connections.logIn(credentials, this.gate, turn.isTrusted)),
+        );
+      const attempt = { logIn, isFinal, mayBeDelayed: turn.mayBeDelayed };
+      if (this.#extra && turn.mayBeDelayed) await tryOutsidePool(this.#extra, attempt);
+      else {
+        const granted = await this.#logInOn(await this.#slotFor(waiter, signal), attempt, signal);
+        if (granted) return granted;
       }
-    }
+    } while (performance.now() < waiter.deadline);
+    throw this.#timedOut(this.#causeFor(waiter.account));
   }
 
   hold(holder: Holder): void {
@@ -215,8 +234,12 @@ export class Pool {
     const waiting = tally(this.#queue.waiters().map(({ account }) => this.#causeFor(account)));
     if (this.gate.awaitingGreeting > 0)
       waiting['no-primary'] = (waiting['no-primary'] ?? 0) + this.gate.awaitingGreeting;
+    if (this.#turns.waiting > 0) {
+      const cause = this.gate.isOpen ? 'slow-logins' : 'no-primary';
+      waiting[cause] = (waiting[cause] ?? 0) + this.#turns.waiting;
+    }
     return {
-      serverConnections: this.#connections.size + Number(this.gate.hasSession),
+      serverConnections: this.#connections.size + (this.#extra?.size ?? 0) + Number(this.gate.hasSession),
       maxServerConnections: this.#settings.serverConnections,
       waiting,
       pinned: this.#pinned(),
@@ -227,7 +250,7 @@ export class Pool {
   close(): void {
     this.#isClosed = true;
     clearTimeout(this.#timer?.id);
-    this.#connections.destroy(() => true);
+    this.#destroy(() => true);
   }
 
   get #isInUse(): boolean {
@@ -239,6 +262,41 @@ export class Pool {
 
   get #waitTimeoutMs(): number {
     return this.#settings.waitTimeoutMs ?? WAIT_TIMEOUT_MS;
+  }
+
+  /** Tries a login, and frees the slot unless it succeeds. Returns undefined if it should be repeated. */
+  async #logInOn(
+    slot: Slot,
+    { logIn, isFinal, mayBeDelayed }: LoginAttempt,
+    signal: AbortSignal,
+  ): Promise<Granted | undefined> {
+    this.#delayedLogins += Number(mayBeDelayed);
+    try {
+      const loggedIn = await logIn(this.#connections).finally(() => this.#queue.loginEnded(slot));
+      this.gate.lastError = '';
+      if (!signal.aborted) return { slot, ...loggedIn };
+      loggedIn.server.quit(INTERNAL_TIMEOUT_MS);
+      this.#vacate(slot);
+    } catch (error) {
+      if (isFinal(error)) {
+        this.#vacate(slot);
+        throw error;
+      }
+      setTimeout(() => this.#vacate(slot), COOL_DOWN_MS);
+      if (isAccountFull(error)) this.#queue.renewLimit(slot.account, performance.now());
+      // A delayed login that times out says nothing about the primary.
+      else if (!mayBeDelayed) this.gate.failed(error);
+    } finally {
+      this.#loggingIn -= 1;
+      this.#delayedLogins -= Number(mayBeDelayed);
+      this.#grant();
+    }
+    return undefined;
+  }
+
+  #destroy(which: (server: ServerConnection) => boolean): void {
+    this.#connections.destroy(which);
+    this.#extra?.destroy(which);
   }
 
   #slotFor(waiter: Omit<Waiting, 'settle'>, signal: AbortSignal): Promise<Slot> {
@@ -282,7 +340,7 @@ export class Pool {
       this.#sweptAt = now;
       this.#queue.lapseLimits(now);
       for (const waiter of this.#queue.waiters())
-        if (now >= waiter.deadline) waiter.settle(this.#timedOut(waiter.account));
+        if (now >= waiter.deadline) waiter.settle(this.#timedOut(this.#causeFor(waiter.account)));
     }
     this.#grant();
   }
@@ -317,14 +375,23 @@ export class Pool {
     return tally(this.#holders.values().flatMap((one) => [one.pin(now) ?? []].flat()));
   }
 
-  #timedOut(account: string): SqlError {
+  #timedOut(cause: WaitCause): SqlError {
     this.#counts.waitTimeouts += 1;
-    return waitTimedOut(
-      this.#waitTimeoutMs / 1_000,
-      this.#causeFor(account),
-      this.#pinned(),
-      this.gate.lastError,
-    );
+    return waitTimedOut(this.#waitTimeoutMs / 1_000, cause, this.#pinned(), this.gate.lastError);
+  }
+}
+
+/**
+ * Logs in and out again, or throws the server's refusal. A success ends the server's delays for the account,
+ * so that its next login can use the pool.
+ */
+async function tryOutsidePool(connections: Connections, { logIn, isFinal }: LoginAttempt): Promise<void> {
+  try {
+    const { server } = await logIn(connections);
+    server.quit(INTERNAL_TIMEOUT_MS);
+  } catch (error) {
+    if (isFinal(error)) throw error;
+    await pause(COOL_DOWN_MS);
   }
 }
 

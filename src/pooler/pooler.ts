@@ -68,12 +68,12 @@ const DRAIN_POLL_MS = 20;
 export async function startPooler(settings: PoolerSettings, log: (message: string) => void): Promise<Pooler> {
   const certificates = new Certificates(settings.tlsFolder, log);
   const toPrimary = { dial: dialling(settings), certificates, log };
-  const pool = new Pool(settings, toPrimary);
+  const passwords = new PasswordCache();
+  const pool = new Pool(settings, toPrimary, passwords);
   const clients = new Clients(pool.gate);
   const { loginTimeoutMs = LOGIN_TIMEOUT_MS, graceSeconds = 0 } = settings;
   // The memory budgets below are fractions of the V8 heap limit, which is half of the pod's memory limit.
   const { heapBytes = getHeapStatistics().heap_size_limit } = settings;
-  const passwords = new PasswordCache();
   const texts = new StatementTexts(heapBytes / 4);
   const serveCommands = servingCommands(clients, heapBytes / 2);
   const options = {

@@ -29,6 +29,8 @@ interface Account<W> {
   readonly waiting: Set<W>;
   readonly logins: Set<W>;
   held: number;
+  /** How many of its slots wait for the server to answer a login. */
+  loggingIn: number;
   /** When the account last got a slot, or when it began to wait if it has had none. */
   servedAt: number;
   /** The slot that the account got last, until it is released. */
@@ -84,8 +86,11 @@ export class Queue<W extends Waiter> {
   #waiting = 0;
   /** The account that had the last turn. It leaves the next one to an account with fewer slots. */
   #lastServed: string | undefined;
+  readonly #maxLogins: number;
 
-  constructor(size: number) {
+  /** `maxLogins` is the number of slots on which one account may be logging in at once. */
+  constructor(size: number, maxLogins: number = Number.POSITIVE_INFINITY) {
+    this.#maxLogins = maxLogins;
     this.#reserved = size >= MIN_SIZE_WITH_RESERVE ? 1 : 0;
     this.#ordinary = size - this.#reserved;
   }
@@ -125,6 +130,7 @@ export class Queue<W extends Waiter> {
       waiting: new Set(),
       logins: new Set(),
       held: 0,
+      loggingIn: 0,
       servedAt: waiter.since,
       latest: undefined,
     };
@@ -156,6 +162,7 @@ export class Queue<W extends Waiter> {
     else this.#ordinary -= 1;
     const slot = { account: waiter.account, isReserved };
     account.held += 1;
+    account.loggingIn += 1;
     // A slot that is granted out of turn does not cost the account its turn.
     if (!kill && !isReserved) {
       account.servedAt = now;
@@ -164,6 +171,12 @@ export class Queue<W extends Waiter> {
     }
     this.remove(waiter);
     return [waiter, slot];
+  }
+
+  /** Records that the login on a slot has succeeded or failed. Call it before the slot is released. */
+  loginEnded(slot: Slot): void {
+    const account = this.#accounts.get(slot.account);
+    if (account) account.loggingIn -= 1;
   }
 
   release(slot: Slot): void {
@@ -200,7 +213,8 @@ export class Queue<W extends Waiter> {
   }
 
   causeFor(account: string): Exclude<WaitCause, 'no-primary'> {
-    return this.#hasRoom(account) ? 'pool-full' : 'account-limit';
+    if (!this.#isBelowLimit(account)) return 'account-limit';
+    return this.#hasRoom(account) ? 'pool-full' : 'slow-logins';
   }
 
   *waiters(): Generator<W> {
@@ -226,6 +240,10 @@ export class Queue<W extends Waiter> {
   }
 
   #hasRoom(account: string): boolean {
+    return this.#isBelowLimit(account) && (this.#accounts.get(account)?.loggingIn ?? 0) < this.#maxLogins;
+  }
+
+  #isBelowLimit(account: string): boolean {
     const limit = this.#limits.get(account);
     return limit?.seenAt === undefined || (this.#accounts.get(account)?.held ?? 0) < limit.slots;
   }
