@@ -34,8 +34,8 @@ export interface ResumePoint {
   /** The name of the newest segment in the timeline's folder. */
   readonly newest: string | undefined;
   /**
-   * True if this point continues no existing binlog segment, so that archiving starts a new unbroken sequence
-   * of segments (a chain).
+   * True if a segment must be written even if it is empty. Either this point starts a new unbroken sequence
+   * of segments (a chain), or the newest index is damaged, which a restore accepts only before an intact one.
    */
   readonly isNew: boolean;
 }
@@ -54,8 +54,8 @@ export interface ArchiveContext {
 
 /**
  * Yields the resume points, best first: after the newest segment, after the newest backup, and the present.
- * Throws StoreError, any error from reading the members' logs, or Permanent if the newest segment's index is
- * damaged.
+ * A segment whose index is damaged is passed over, so its transactions are archived again. Throws StoreError,
+ * or any error from reading the members' logs.
  */
 export async function* resumePoints(
   { log, backups, sources, rereadSources, read, clock, around }: ArchiveContext,
@@ -64,10 +64,10 @@ export async function* resumePoints(
   const { executed, common } = sources;
   const now = clock();
   const timeline = timelineOf(executed);
-  const segment = await log.newest(timeline, around, signal);
+  const { newest, segment } = await log.newestIntact(timeline, around, signal);
   const isRolledBack =
     segment !== undefined && (await wasRolledBack(segment, sources, rereadSources, read, signal));
-  const fresh = { timeline, newest: segment?.name, isNew: true };
+  const fresh = { timeline, newest, isNew: true };
   if (segment && !isRolledBack)
     yield {
       ...fresh,
@@ -75,7 +75,7 @@ export async function* resumePoints(
       have: gtidsAfterSegment(segment),
       last: segment.last,
       unsafe: segment.unsafe,
-      isNew: false,
+      isNew: segment.name !== newest,
     };
   const backup = await newestBackup(backups, timeline, signal);
   if (backup && !isRolledBack && contains(executed, backup.have))
@@ -85,7 +85,8 @@ export async function* resumePoints(
   const latest = Math.max(
     now.getTime(),
     backup?.time.getTime() ?? 0,
-    ...(segment ? [segmentStartTimeMs(segment.name), Date.parse(segment.since)] : []),
+    (newest && segmentStartTimeMs(newest)) || 0,
+    segment ? Date.parse(segment.since) : 0,
   );
   const since = timestamp(new Date(latest + CHAIN_START_MARGIN_MS));
   yield { ...fresh, since, have: common, last: since };

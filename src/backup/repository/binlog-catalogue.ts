@@ -1,5 +1,6 @@
 /** Lists, reads and prunes the archived binlog segments of one Mysql in the bucket. */
 import type { MysqlRef } from '../../api/object-names-labels-and-ports.ts';
+import { Permanent } from '../../errors.ts';
 import { type Store, type StoredObject, StoreError } from '../store/store.ts';
 import { INDEX, logFolderOf, segmentNamePrefixAt } from './binlog-object-names.ts';
 import { readDocument } from './download-json-document.ts';
@@ -17,12 +18,29 @@ const HOUR_MS = 3_600_000;
  * server UUIDs.
  */
 const MAX_INDEX_BYTES = 256 * 1024;
+/** The number of damaged indexes in a row after which the search for the newest intact one gives up. */
+const MAX_DAMAGED_INDEXES = 16;
 const MAX_TIMELINES = 10_000;
 /**
  * The maximum number of objects that one pruning deletes, since it holds their keys in memory. This is about
  * a month of log, and the next pruning deletes the rest.
  */
 const MAX_PRUNED_OBJECTS = 120_000;
+
+/** A segment as a listing shows it, without a download. */
+export interface ListedSegment {
+  readonly name: string;
+  /** The size of the segment's object, or undefined if only its index exists. */
+  readonly bytes: number | undefined;
+  readonly indexBytes: number;
+}
+
+export interface DamagedIndex {
+  /** The name of the segment. */
+  readonly name: string;
+  /** The error message for the user. */
+  readonly damage: string;
+}
 
 /** The binlog archive of one Mysql in a store. Methods that access the store throw StoreError. */
 export class BinlogCatalogue {
@@ -44,12 +62,54 @@ export class BinlogCatalogue {
    * damaged.
    */
   async newest(timeline: string, around: Date, signal: AbortSignal): Promise<Segment | undefined> {
-    for (const from of [new Date(around.getTime() - HOUR_MS), new Date(0)]) {
-      let last: string | undefined;
-      for await (const name of this.names(timeline, from, signal)) last = name;
-      if (last) return this.read(timeline, last, signal);
+    const [name] = await this.#newestNames(timeline, around, 1, signal);
+    return name === undefined ? undefined : this.read(timeline, name, signal);
+  }
+
+  /**
+   * Returns the name of the newest segment of a timeline, and the newest segment whose index is intact. The
+   * two differ if the newest index is damaged. `around` is the same estimate as for `newest`.
+   */
+  async newestIntact(
+    timeline: string,
+    around: Date,
+    signal: AbortSignal,
+  ): Promise<{ readonly newest: string | undefined; readonly segment: Segment | undefined }> {
+    const names = await this.#newestNames(timeline, around, MAX_DAMAGED_INDEXES, signal);
+    for (const name of names) {
+      const segment = await this.#readOrDamage(timeline, name, signal);
+      if (!('damage' in segment)) return { newest: names[0], segment };
     }
-    return undefined;
+    return { newest: names[0], segment: undefined };
+  }
+
+  /** Returns the names of at most `count` segments, newest first. */
+  async #newestNames(timeline: string, around: Date, count: number, signal: AbortSignal): Promise<string[]> {
+    const names: string[] = [];
+    for (const from of [new Date(around.getTime() - HOUR_MS), new Date(0)]) {
+      for await (const name of this.names(timeline, from, signal))
+        if (names.unshift(name) > count) names.pop();
+      if (names.length > 0) break;
+    }
+    return names;
+  }
+
+  /** Downloads the indexes of these segments, and yields them in order. A damaged one does not end that. */
+  indexes(
+    timeline: string,
+    names: AsyncIterable<string> | Iterable<string>,
+    signal: AbortSignal,
+  ): AsyncIterable<Segment | DamagedIndex> {
+    return mapConcurrently(names, CONCURRENCY, (name) => this.#readOrDamage(timeline, name, signal));
+  }
+
+  async #readOrDamage(timeline: string, name: string, signal: AbortSignal): Promise<Segment | DamagedIndex> {
+    try {
+      return await this.read(timeline, name, signal);
+    } catch (error) {
+      if (error instanceof Permanent) return { name, damage: error.message };
+      throw error;
+    }
   }
 
   /**
@@ -153,9 +213,21 @@ export class BinlogCatalogue {
 
   /** Yields the names of the segments whose upload began at `from` or later, in order. */
   async *names(timeline: string, from: Date, signal: AbortSignal): AsyncGenerator<string> {
+    for await (const { name } of this.listed(timeline, from, signal)) yield name;
+  }
+
+  /** Yields the same segments as `names`, with their sizes. An upload that has no index yet is skipped. */
+  async *listed(timeline: string, from: Date, signal: AbortSignal): AsyncGenerator<ListedSegment> {
     const folder = `${this.#folder}${timeline}/`;
-    for await (const { key } of this.#list(folder, signal, folder + segmentNamePrefixAt(from))) {
-      if (isIndex(key)) yield key.slice(folder.length, -INDEX.length);
+    // A segment's object is listed just before its index.
+    let previous: StoredObject | undefined;
+    for await (const object of this.#list(folder, signal, folder + segmentNamePrefixAt(from))) {
+      const { key } = object;
+      if (isIndex(key)) {
+        const bytes = previous && stemOf(previous.key) === stemOf(key) ? previous.bytes : undefined;
+        yield { name: key.slice(folder.length, -INDEX.length), bytes, indexBytes: object.bytes };
+      }
+      previous = object;
     }
   }
 

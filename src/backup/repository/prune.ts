@@ -21,6 +21,11 @@ const ABANDONED_AFTER_MS = 24 * 3_600_000;
  * hours, for example while it altered a large table.
  */
 export const LOG_OVERLAP_MS = 24 * 3_600_000;
+/**
+ * The search for segments first starts this many milliseconds before the backup, because its donor may have
+ * lagged. A longer lag is rare.
+ */
+export const DONOR_LAG_MS = 3_600_000;
 
 export interface Pruned {
   /**

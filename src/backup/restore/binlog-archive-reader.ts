@@ -5,23 +5,18 @@ import { Permanent } from '../../errors.ts';
 import { timelineOf, timeOf } from '../../mysql/group/timeline-marker-gtids.ts';
 import { parseGtidSet } from '../../mysql/gtid.ts';
 import type { BackupJobContext } from '../job/context-and-shared-paths.ts';
-import { BinlogCatalogue } from '../repository/binlog-catalogue.ts';
+import { BinlogCatalogue, type DamagedIndex } from '../repository/binlog-catalogue.ts';
 import { decodeChunk } from '../repository/chunk-encoding.ts';
 import { decryptingKey, type Key } from '../repository/encryption.ts';
 import type { Segment } from '../repository/index-of-one-segment.ts';
 import type { Manifest } from '../repository/manifest.ts';
-import { LOG_OVERLAP_MS } from '../repository/prune.ts';
+import { DONOR_LAG_MS, LOG_OVERLAP_MS } from '../repository/prune.ts';
 import { type Cutoff, isAfterCutoff, isGtidInSet } from './cutoff.ts';
 import { type Chain, chainFrom } from './segment-chain.ts';
 import { orUnusable, type Unusables } from './unusable-error.ts';
 
 type Chunks = AsyncIterable<Uint8Array>;
 
-/**
- * The search for segments first starts this many milliseconds before the backup, because its donor may have
- * lagged. A longer lag is rare.
- */
-const DONOR_LAG_MS = 3_600_000;
 /**
  * A restore lists binlog segments until at least this many milliseconds after the backup's time, even if its
  * target is earlier. Two archiver instances may each have started a sequence of segments at once, and only
@@ -103,21 +98,23 @@ export class ArchiveReader {
   async #followFrom(overlap: number, backup: Manifest, timeline: string, cutoff: Cutoff): Promise<Chain> {
     const from = new Date(Date.parse(backup.started) - overlap);
     const segments: Segment[] = [];
-    let broken: string | undefined;
-    try {
-      for await (const segment of this.#catalogue.segments(timeline, from, this.#job.signal)) {
-        segments.push(segment);
-        const isOther = Date.parse(segment.since) > Date.parse(backup.time);
-        if (
-          isOther ||
-          (isAfterCutoff(cutoff, segment) &&
-            Date.parse(segment.first) > Date.parse(backup.time) + CHAIN_SETTLE_MS)
-        )
-          break;
+    let broken: DamagedIndex | undefined;
+    const { signal } = this.#job;
+    const names = this.#catalogue.names(timeline, from, signal);
+    for await (const segment of this.#catalogue.indexes(timeline, names, signal)) {
+      // Go on after a damaged index, because the backup or another segment may have its transactions.
+      if ('damage' in segment) {
+        broken = segment;
+        continue;
       }
-    } catch (error) {
-      if (!(error instanceof Permanent)) throw error;
-      broken = error.message;
+      segments.push(segment);
+      const isOther = Date.parse(segment.since) > Date.parse(backup.time);
+      if (
+        isOther ||
+        (isAfterCutoff(cutoff, segment) &&
+          Date.parse(segment.first) > Date.parse(backup.time) + CHAIN_SETTLE_MS)
+      )
+        break;
     }
     return chainFrom(backup, { segments, broken, unusable: this.#unusable }, cutoff);
   }

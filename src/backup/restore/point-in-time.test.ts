@@ -285,6 +285,17 @@ describe('a restore to a moment', () => {
     assert.deepEqual((await fetched(bench, to('14:01:00.000499'))).log, [10]);
   });
 
+  test('passes a damaged index before the backup, but only if a later segment continues it', async () => {
+    await using bench = await BackupBench.create();
+    const archive = archiveAfter(bench, 9, '13:00:00');
+    const damaged = await archive([written(10, '14:01:00')]);
+    await backUp(bench, '14:02:00', 10);
+    await bench.fake.storage.write(indexOf(damaged), Readable.from(['{']));
+    await refused(bench, {}, new RegExp(`the index of binlog segment ${damaged.name} is damaged`));
+    await archive([written(11, '14:03:00')]);
+    assert.deepEqual((await fetched(bench, {})).log, [11]);
+  });
+
   test('goes on from an older backup when the newest one is damaged', async () => {
     await using bench = await BackupBench.create();
     const [, , third, fourth] = await aDay(bench);

@@ -6,6 +6,7 @@
 
 import { microsOf } from '../../api/timestamp.ts';
 import { contains, type GtidSet, parseGtidSet, sameGtids, subtract, union } from '../../mysql/gtid.ts';
+import type { DamagedIndex } from '../repository/binlog-catalogue.ts';
 import type { Segment } from '../repository/index-of-one-segment.ts';
 import type { Manifest } from '../repository/manifest.ts';
 import { type Cutoff, isGtidInSet, mayBackupExceedCutoff, reachesPastCutoff } from './cutoff.ts';
@@ -48,8 +49,8 @@ interface Link {
 export interface FoundSegments {
   /** The segments that were listed, sorted by name. */
   readonly segments: readonly Segment[];
-  /** The error of a damaged index that ended the listing, so that later segments are unknown. */
-  readonly broken?: string | undefined;
+  /** The last damaged index of the listing. The chain ends with a gap unless a later segment continues it. */
+  readonly broken?: DamagedIndex | undefined;
   /** The reasons why segments cannot be used, by segment name. */
   readonly unusable?: ReadonlyMap<string, { readonly message: string }>;
 }
@@ -93,11 +94,29 @@ export function chainFrom(
   if ('until' in cutoff && cutoff.until === reached) return { segments, have, reached, end: { is: 'cut' } };
   const lost = unconnected.find(({ before, added }) => !contains(have, union(before, added)))?.segment.name;
   const next = found.find(({ since }) => Date.parse(since) > Date.parse(time));
+  const damage = damageBefore(lost, broken, chainFor(time, found), have);
   const why = lost
-    ? (unusable?.get(lost)?.message ?? `what comes before binlog segment ${lost} is missing`)
-    : (broken ?? (next && `the binlog archive has a gap at ${next.since}`));
+    ? (unusable?.get(lost)?.message ?? damage ?? `what comes before binlog segment ${lost} is missing`)
+    : (damage ?? (next && `the binlog archive has a gap at ${next.since}`));
   const isKnown = next !== undefined;
   return { segments, have, reached, end: why === undefined ? { is: 'last' } : { is: 'gap', why, isKnown } };
+}
+
+/**
+ * Returns the error of a damaged index if it ends the chain. It does not if the chain has already ended at
+ * the earlier segment `lost`, or if a later segment shows that the chain has all transactions before it.
+ */
+function damageBefore(
+  lost: string | undefined,
+  broken: DamagedIndex | undefined,
+  segments: readonly Segment[],
+  have: GtidSet,
+): string | undefined {
+  if (!broken || (lost !== undefined && lost < broken.name)) return undefined;
+  const isPassed = segments.some(
+    ({ name, before }) => name > broken.name && contains(have, parseGtidSet(before)),
+  );
+  return isPassed ? undefined : broken.damage;
 }
 
 /**
