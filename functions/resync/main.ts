@@ -16,7 +16,8 @@ import { createLog } from '../../src/runtime/log.ts';
 import { run } from '../../src/runtime/run-main.ts';
 
 const HELP = `The resync of mysql-operator: posts an event to the reconciler for each Mysql that may need work,
-and for every Mysql once an hour. The archiver gets an event for each Mysql whose binary log archive is behind.
+and for every Mysql once an hour. The archiver gets an event for each Mysql whose binary log archive is behind,
+and twice an hour for every Mysql with an archive, so that it checks the bucket.
 
 Options:
   --all                  post an event for every Mysql

@@ -33,7 +33,10 @@ export const WAITS: Readonly<Record<State, Wait | undefined>> = {
   Invalid: { names: 'the field or variable' },
   NameConflict: { names: 'the object' },
   Hibernated: undefined,
-  Hibernating: { bound: 'two minutes for the archive', names: 'the pods that do not terminate' },
+  Hibernating: {
+    bound: 'two minutes for the archive, or longer for a backup if the bucket has lost objects',
+    names: 'the pods that do not terminate',
+  },
   FallingAsleep: {
     bound: 'cancelled when a client connects or the archive fails',
     names: 'the pods that do not terminate',

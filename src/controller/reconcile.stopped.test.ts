@@ -38,6 +38,7 @@ describe('hibernation', () => {
   for (const size of [1, 3])
     test(`of ${size} refuses writes, waits for the last one, and is Protected`, async () => {
       await using stage = await aProtectedStage({ size, backup: archived });
+      stage.isArchiverAway = true;
       write(stage);
       stage.apply({ size: 0, backup: archived });
       await until(stage, () => !write(stage));
@@ -62,6 +63,7 @@ describe('hibernation', () => {
 
   test('without the archiver ends in time, and is not Protected until the writes have arrived', async () => {
     await using stage = await aProtectedStage({ backup: archived });
+    stage.isArchiverAway = true;
     write(stage);
     stage.apply({ size: 0, backup: archived });
     const began = stage.ports.clock().getTime();
@@ -88,6 +90,7 @@ describe('hibernation', () => {
 
   test('that is called off makes the primary writable again', async () => {
     await using stage = await aProtectedStage({ backup: archived });
+    stage.isArchiverAway = true;
     write(stage);
     stage.apply({ size: 0, backup: archived });
     await awaitsArchive(stage);
@@ -107,6 +110,7 @@ describe('hibernation', () => {
 
   test('that is called off leaves spec.readOnly in force', async () => {
     await using stage = await aProtectedStage({ backup: archived });
+    stage.isArchiverAway = true;
     write(stage);
     stage.apply({ size: 0, backup: archived });
     await awaitsArchive(stage);

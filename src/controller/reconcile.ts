@@ -62,6 +62,7 @@ export async function reconcile(
     writes: applied.writes + applied.earlyLabelWrites + written.writes,
     failure: failureToReturn([...applied.failures, ...written.failures]),
     ...plan.requeue,
+    ...(decision.callsArchiver && { callsArchiver: true }),
     ...(plan.pollsMembers && { pollForChanges: pollForChangesSince(observed, ports.members) }),
     ...(ports.comparesSecrets && !written.tenants.hasCompared && { defersSecretCheck: true }),
   };

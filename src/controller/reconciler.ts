@@ -15,6 +15,8 @@ import { mysqlTenants } from '../mysql/tenants/client.ts';
 import type { Tenants } from '../mysql/tenants/tenants-interface.ts';
 import { agentBuildDigest } from '../runtime/agent-build-digest.ts';
 import type { Config } from '../runtime/config.ts';
+import { cloudEventPoster, type Post } from '../runtime/event/post.ts';
+import { NOTIFICATION } from '../runtime/event/route-to-mysql.ts';
 import { keepAlive } from '../runtime/server/postpone-scale-to-zero.ts';
 import { type RunningServer, startServer } from '../runtime/server/start.ts';
 import { issueTlsCertificate } from './certificate-issuer.ts';
@@ -46,9 +48,14 @@ export interface ReconcilerOptions {
   readonly doorbell?: QueryDoorbell;
   readonly pooler?: TestPoolerLogin;
   readonly poolerPasswords?: PoolerPasswords;
+  /** Replaces the request to the archiver, whose Service the embedded cluster does not have. */
+  readonly callArchiver?: Post;
   /** Called after every reconcile, so that the caller can display the result. */
   readonly onReconcile?: (ref: MysqlRef, result: ReconcileResult) => void;
 }
+
+/** How long a request to the archiver stays open, in milliseconds. It allows for a cold start. */
+const ARCHIVER_TIMEOUT_MS = 15_000;
 
 const CHARACTER_CLASSES = ['ABCDEFGHIJKLMNOPQRSTUVWXYZ', 'abcdefghijklmnopqrstuvwxyz', '0123456789'];
 const pick = (letters: string): string => letters[randomInt(letters.length)] ?? '';
@@ -118,6 +125,9 @@ export async function startReconciler(options: ReconcilerOptions): Promise<Runni
     cache: new ObjectCache(settings.scripts),
   };
   const stayUp = keepAlive(notifyUrl, clock);
+  const callArchiver =
+    options.callArchiver ??
+    cloudEventPoster({ sink: new URL(archiveUrl), type: NOTIFICATION, from: 'reconcile', clock, tries: 1 });
   const enqueueForTenants = (mysql: Mysql): void => {
     ports.cache.evict(mysql.metadata.uid);
     server.enqueue(refOf(mysql), 'MysqlDatabase');
@@ -147,6 +157,8 @@ export async function startReconciler(options: ReconcilerOptions): Promise<Runni
       const result = await reconcile(ref, { ...ports, comparesSecrets }, signal);
       if (result.defersSecretCheck && (result.again || result.failure)) resynced.add(refKey(ref));
       if (result.hasTimeout) stayUp();
+      // The response is not awaited: the archiver sends an event when it is done, and a requeue asks again.
+      if (result.callsArchiver) void callArchiver(ref, AbortSignal.timeout(ARCHIVER_TIMEOUT_MS));
       onReconcile?.(ref, result);
       return result;
     },

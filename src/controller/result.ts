@@ -12,6 +12,8 @@ export interface ReconcileResult extends ServedResult {
    * True if the Mysql waits for a timeout. No event signals its expiry, so the reconciler must stay running.
    */
   readonly hasTimeout?: true;
+  /** True if the members stop only after a run of the archiver, which the reconciler has to request. */
+  readonly callsArchiver?: true;
   /**
    * True if this reconcile should have checked the tenants' Secrets for changes, but leaves that to the next
    * one.

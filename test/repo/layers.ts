@@ -30,7 +30,8 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
   'backup/full': 'api mysql backup/store backup/status backup/repository backup/job backup/restore',
   'backup/compare': 'api mysql private-server backup/status backup/job backup/full',
   'backup/restore': 'api mysql backup/store backup/status backup/repository backup/job',
-  'backup/archiver': 'api kubernetes mysql runtime backup/store backup/status backup/repository',
+  'backup/archiver':
+    'api kubernetes mysql runtime backup/store backup/status backup/repository backup/restore',
   'backup/history': 'api mysql backup/store backup/repository backup/job backup/full backup/archiver',
 
   'seed/copy': 'mysql',

@@ -6,9 +6,11 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { MysqlSpec } from '../../src/api/mysql.ts';
 import { API_VERSION, podName } from '../../src/api/object-names-labels-and-ports.ts';
+import { archive } from '../../src/backup/archiver/run.ts';
 import { reconcile } from '../../src/controller/reconcile.ts';
 import type { ReconcileDependencies } from '../../src/controller/reconcile-dependencies.ts';
 import type { ReconcileResult } from '../../src/controller/result.ts';
+import { simulatedArchiverPorts } from '../../src/dev/fakes/archiver-binlog-source.ts';
 import type { EmbeddedCluster } from '../../src/dev/fakes/embedded-cluster.ts';
 import { handlerFor, type Interception, textAt } from '../../src/dev/fakes/kubernetes/index.ts';
 import type { Server } from '../../src/dev/fakes/mysql/index.ts';
@@ -38,6 +40,8 @@ export interface Stage extends AsyncDisposable {
   readonly requests: Sent[];
   /** May answer a request in place of the API server; undefined: the API server answers. */
   intercept: ((sent: Sent) => Promise<Interception | undefined> | Interception | undefined) | undefined;
+  /** If true, the archiver does not run when a reconcile asks for it before the members stop. */
+  isArchiverAway: boolean;
   /** Creates or changes the Mysql, as a user does. */
   apply(spec?: Partial<MysqlSpec>): void;
   /** Moves the time, and lets everything happen that is due by then. It is a jump: each agent ticks once, at its end. */
@@ -120,6 +124,7 @@ export async function aStage({ usesSockets }: StageOptions = {}): Promise<Stage>
     ports,
     requests,
     intercept: undefined,
+    isArchiverAway: false,
     apply: (spec = {}) => applyMysql(cluster, REF, { size: 3, image: 'mysql:8.4', ...spec }),
     advance(milliseconds) {
       now += milliseconds;
@@ -136,6 +141,10 @@ export async function aStage({ usesSockets }: StageOptions = {}): Promise<Stage>
       await cluster.agents.catchUp();
       const result = await reconcile(REF, ports, signal());
       cluster.settle();
+      if (result.callsArchiver && !stage.isArchiverAway) {
+        const own = { cluster: ports.cluster, clock, notify: async () => undefined };
+        await archive(REF, { ...simulatedArchiverPorts(cluster), ...own }, signal());
+      }
       return result;
     },
     async converged() {

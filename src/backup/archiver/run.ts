@@ -1,21 +1,22 @@
 /**
- * One archiver run for one Mysql: query the members, upload the transactions that the bucket lacks, and
- * record the progress.
+ * One archiver run for one Mysql: query the members, upload the transactions that the bucket lacks, check
+ * that the bucket has lost nothing, and record the result.
  */
 
 import { ANNOTATION, backupName, type MysqlRef, refOf } from '../../api/object-names-labels-and-ports.ts';
 import { isAsleep } from '../../api/sleep-state-annotation.ts';
 import { type Failure, Permanent, Retryable } from '../../errors.ts';
 import { type Cluster, identityOf } from '../../kubernetes/client-interface.ts';
-import type { GtidSet } from '../../mysql/gtid.ts';
+import { type GtidSet, parseGtidSet } from '../../mysql/gtid.ts';
 import type { Access, Member, Members } from '../../mysql/members-interface.ts';
 import type { Post } from '../../runtime/event/post.ts';
 import type { ReconcileResult } from '../../runtime/server/reconcile-result.ts';
 import { Catalogue } from '../repository/backup-catalogue.ts';
 import { BinlogCatalogue } from '../repository/binlog-catalogue.ts';
 import { type ArchiverStatus, archiverStatusOn, formatArchiverStatus } from '../status/archiver-status.ts';
-import { StoreError } from '../store/store.ts';
+import { type Store, StoreError } from '../store/store.ts';
 import type { BinlogStream } from './binlog-reader-interface.ts';
+import { type Checked, checkBucket, findingsWith } from './check-bucket.ts';
 import { sourcesIn } from './choose-source-members.ts';
 import { type BucketPorts, openBucket } from './open-bucket.ts';
 import { type ArchiverInputs, readInputs } from './read-kubernetes-objects.ts';
@@ -23,12 +24,13 @@ import { type Shipment, type Shipped, ship } from './ship-segments.ts';
 import {
   hasStatusChanged,
   shouldNotifyOfArchive,
+  shouldNotifyOfCheck,
+  shouldNotifyOfLoss,
   shouldNotifyOfRestore,
   shouldNotifyOfUnsafe,
   statusAfter,
   statusOfFailure,
 } from './status-update.ts';
-import { type RestoreSizeStatus, restoreSizeAfter } from './track-restore-size.ts';
 
 export interface ArchiverPorts extends BucketPorts {
   readonly members: Pick<Members, 'report'>;
@@ -67,7 +69,7 @@ export async function archive(
   const { mysql, access, members, archiverStatus: before } = inputs;
   const { uid } = mysql.metadata;
   if ((mysql.spec.size === 0 || isAsleep(mysql)) && members.length === 0)
-    return resultOf({ uid, state: 'Hibernated', message: 'there are no members' });
+    return checkWhileStopped(inputs, ports, signal);
   const rereadSources = async () =>
     access &&
     sourcesIn(members, await ports.members.report(members, access, signal, { withoutEvidence: true }));
@@ -81,30 +83,81 @@ export async function archive(
   let result: ReconcileResult;
   try {
     const shipped = await uploadMissing(inputs, access, { sources, rereadSources }, ports, signal);
-    const { isDone, segments, point, restorable } = shipped;
-    after = { ...statusAfter(shipped, before, began, ports.clock()), ...restorable };
+    const { isDone, segments, point, findings, isUnfinished = false } = shipped;
+    after = { ...statusAfter(shipped, before, began, ports.clock()), ...findings };
     result = resultOf({
       uid,
       state: isDone ? 'Archived' : 'Archiving',
       message: `the binary log is archived up to ${point.last}${isDone ? '' : ', and there is more'}`,
       writes: segments,
-      again: !isDone,
+      again: !isDone || isUnfinished,
     });
   } catch (error) {
     const failure = toFailure(error, signal);
-    const isRefused = error instanceof StoreError && error.reason === 'refused';
-    after = statusOfFailure(failure, isRefused, before, began);
+    after = statusOfFailure(failure, isRefusal(error), before, began);
     result = resultOf({ uid, state: 'Failed', message: failure.message, failure });
   }
+  return record(after, result, inputs, ports, began);
+}
+
+/**
+ * Checks the bucket of a hibernated or sleeping Mysql against the recorded end of the archive. Of the
+ * failures, only a refusal by the store is recorded, because no agent would call again to clear another one.
+ */
+async function checkWhileStopped(
+  inputs: ArchiverInputs,
+  ports: ArchiverPorts,
+  signal: AbortSignal,
+): Promise<ReconcileResult> {
+  const { mysql, backup, archiverStatus: before } = inputs;
+  const began = ports.clock();
+  const result = resultOf({ uid: mysql.metadata.uid, state: 'Hibernated', message: 'there are no members' });
+  if (!before?.since || !mysql.status?.backup?.lastSuccessfulBackup) return result;
+  const { recovery: _recovery, missingBackup: _missing, checked: _checked, failed, ...position } = before;
+  const ref = refOf(mysql);
+  let checked: Checked;
+  try {
+    const { store } = await openBucket(ref.namespace, backup, ports, signal);
+    const { history: timeline, since, gtids } = before;
+    const end = { timeline, since, have: parseGtidSet(gtids), newest: undefined };
+    const request = { status: mysql.status, end, before, hasUploaded: false, clock: ports.clock };
+    checked = await checkBucket({ ...request, ...cataloguesOf(store, ref) }, signal);
+  } catch (error) {
+    const failure = toFailure(error, signal);
+    const after = isRefusal(error) ? statusOfFailure(failure, true, before, began) : before;
+    return record(
+      after,
+      { ...result, state: 'Failed', message: failure.message, failure },
+      inputs,
+      ports,
+      began,
+    );
+  }
+  const after = { ...position, ...checked.findings, ...(failed?.reason === 'ArchiveFailed' && { failed }) };
+  return record(after, { ...result, again: checked.isUnfinished === true }, inputs, ports, began);
+}
+
+/** Writes the archiver status if it has changed, and notifies the reconciler if it has something to do. */
+async function record(
+  after: ArchiverStatus,
+  result: ReconcileResult,
+  inputs: ArchiverInputs,
+  ports: ArchiverPorts,
+  began: Date,
+): Promise<ReconcileResult> {
+  const { mysql, members, archiverStatus: before } = inputs;
+  const ref = refOf(mysql);
   const limit = AbortSignal.timeout(STATUS_TIMEOUT_MS);
   // At size 0, write the status even if only its time changed: the reconciler waits for a fresh status before
   // it hibernates the members.
-  if (hasStatusChanged(after, before) || mysql.spec.size === 0)
+  if (hasStatusChanged(after, before) || (mysql.spec.size === 0 && members.length > 0))
     await writeStatus(after, inputs, ports.cluster, limit);
-  const needsBackup = shouldNotifyOfUnsafe(after, before, mysql.status);
+  const needsBackup =
+    shouldNotifyOfUnsafe(after, before, mysql.status) || shouldNotifyOfLoss(after, before, mysql.status);
   const shouldNotify =
     needsBackup ||
     shouldNotifyOfArchive(after, before, mysql.status, result.failure) ||
+    shouldNotifyOfCheck(after, before, mysql.status) ||
     shouldNotifyOfRestore(after, mysql, began);
   const undelivered = inputs.cronJob && shouldNotify ? await ports.notify(ref, limit) : undefined;
   if (!needsBackup || undelivered === undefined || result.failure) return result;
@@ -120,11 +173,11 @@ async function uploadMissing(
   { sources, rereadSources }: Pick<Shipment, 'sources' | 'rereadSources'>,
   ports: ArchiverPorts,
   signal: AbortSignal,
-): Promise<Shipped & { readonly restorable: RestoreSizeStatus }> {
+): Promise<Shipped & Checked> {
   const { clock, read } = ports;
   const ref = refOf(mysql);
   const { store, key } = await openBucket(ref.namespace, backup, ports, signal);
-  const catalogues = { log: new BinlogCatalogue(store, ref), backups: new Catalogue(store, ref) };
+  const catalogues = cataloguesOf(store, ref);
   const shipped = await ship(
     {
       cluster: ref,
@@ -140,12 +193,29 @@ async function uploadMissing(
     },
     signal,
   );
-  const last = mysql.status?.backup?.lastSuccessfulBackup?.name;
-  return {
-    ...shipped,
-    restorable: await restoreSizeAfter(shipped, archiverStatus ?? {}, last, catalogues, signal),
+  const before = findingsWith(archiverStatus ?? {}, shipped.bytes);
+  const request = {
+    status: mysql.status,
+    end: shipped.point,
+    before,
+    hasUploaded: shipped.segments > 0,
+    clock,
   };
+  try {
+    return { ...shipped, ...(await checkBucket({ ...request, ...catalogues }, signal)) };
+  } catch (error) {
+    if (!(error instanceof StoreError)) throw error;
+    // The previous findings stay, because a check that fails must not stop archiving.
+    return { ...shipped, findings: before };
+  }
 }
+
+const cataloguesOf = (store: Store, ref: MysqlRef) => ({
+  log: new BinlogCatalogue(store, ref),
+  backups: new Catalogue(store, ref),
+});
+
+const isRefusal = (error: unknown): boolean => error instanceof StoreError && error.reason === 'refused';
 
 /**
  * How long to wait for an absent member that may still have logs that the others purged, in milliseconds.

@@ -3,12 +3,14 @@
  * does no I/O.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import { type Mysql, type MysqlStatus, mayBeProtected } from '../../api/mysql.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
 import type { Failure } from '../../errors.ts';
 import { formatGtidSet } from '../../mysql/gtid.ts';
 import type { ArchiverStatus } from '../status/archiver-status.ts';
 import { growthBackupDueAt, restoreCapacityBytes } from '../status/backup-due-by-binlog-growth.ts';
+import { checkOf, hasLostObjects } from '../status/bucket-findings.ts';
 import { unsafeTransactionSince } from '../status/unsafe-transaction-since-backup.ts';
 import type { Shipped } from './ship-segments.ts';
 
@@ -50,7 +52,7 @@ export function statusOfFailure(
  * archive last caught up, does not count.
  */
 export const hasStatusChanged = (after: ArchiverStatus, before: ArchiverStatus | undefined): boolean =>
-  JSON.stringify({ ...after, at: '' }) !== JSON.stringify({ ...before, at: '' });
+  !isDeepStrictEqual({ ...after, at: '' }, { ...before, at: '' });
 
 /**
  * True if the archiver should send the reconciler an event about the state of the binlog archive.
@@ -74,13 +76,46 @@ export const shouldNotifyOfArchive = (
     : before?.failed !== undefined);
 
 /**
- * True if the reconciler should be notified that the last backup is missing, or that the binary log since
- * that backup has grown too large. It stays true until the Mysql's status shows a reaction.
+ * True if the reconciler should be notified that the bucket has lost a part of the last backup or of the log
+ * after it. The notification repeats until the Mysql's Protected condition is False. If another problem has
+ * already made it False, the notification is sent only once.
+ */
+export function shouldNotifyOfLoss(
+  after: ArchiverStatus,
+  before: ArchiverStatus | undefined,
+  reported: MysqlStatus | undefined,
+): boolean {
+  const good = reported?.backup?.lastSuccessfulBackup;
+  return hasLostObjects(good, after) && (!hasLostObjects(good, before) || mayBeProtected(reported));
+}
+
+/**
+ * True if the check of the bucket has another result for the reconciler: the recovery window starts later
+ * than the status says, a missing backup is back, or the check that a shutdown waits for is done.
+ */
+export function shouldNotifyOfCheck(
+  after: ArchiverStatus,
+  before: ArchiverStatus | undefined,
+  reported: MysqlStatus | undefined,
+): boolean {
+  const { lastSuccessfulBackup: good, firstRecoverabilityPoint: first } = reported?.backup ?? {};
+  const check = checkOf(good, after);
+  if (!check) return false;
+  return (
+    millisOf(check.oldest?.time) !== millisOf(first) ||
+    (hasLostObjects(good, before) && !hasLostObjects(good, after)) ||
+    check.shutdown !== checkOf(good, before)?.shutdown
+  );
+}
+
+/**
+ * True if the reconciler should be notified that the binary log since the last backup has grown too large. It
+ * stays true until the Mysql's status shows a reaction.
  */
 export function shouldNotifyOfRestore(archiverStatus: ArchiverStatus, mysql: Mysql, now: Date): boolean {
-  const { recovery, missingBackup } = archiverStatus;
+  const { recovery } = archiverStatus;
   const isProtected = mayBeProtected(mysql.status);
-  if (!recovery) return isProtected && missingBackup !== undefined;
+  if (!recovery) return false;
   if (isProtected && recovery.dataBytes + recovery.logBytes > restoreCapacityBytes(mysql)) return true;
   return now.getTime() >= (growthBackupDueAt(mysql, recovery) ?? Number.POSITIVE_INFINITY);
 }

@@ -3,7 +3,7 @@
 import type { MysqlRef } from '../../api/object-names-labels-and-ports.ts';
 import { Permanent } from '../../errors.ts';
 import type { Store } from '../store/store.ts';
-import { folderOf, MANIFEST, startOf } from './backup-object-names.ts';
+import { folderOf, MANIFEST, namePrefixAt, startOf } from './backup-object-names.ts';
 import { readDocument } from './download-json-document.ts';
 import { formatManifest, type Manifest, parseManifest } from './manifest.ts';
 
@@ -56,6 +56,14 @@ export class Catalogue {
   /** Returns the complete backup of this name, or undefined. Only that backup's folder is listed. */
   async backup(name: string, signal: AbortSignal): Promise<BackupRun | undefined> {
     return (await this.#runsIn(this.key(name, ''), 1, signal)).find(({ complete }) => complete);
+  }
+
+  /** Yields the names of the complete backups that started at `from` or later, oldest first. */
+  async *namesFrom(from: Date, signal: AbortSignal): AsyncGenerator<string> {
+    for await (const { key } of this.#store.list(this.#folder, signal, this.#folder + namePrefixAt(from))) {
+      const [name = '', object] = key.slice(this.#folder.length).split('/');
+      if (object === MANIFEST && startOf(name)) yield name;
+    }
   }
 
   async #runsIn(prefix: string, newest: number, signal: AbortSignal): Promise<readonly BackupRun[]> {

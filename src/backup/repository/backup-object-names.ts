@@ -6,12 +6,15 @@ export const MANIFEST = 'manifest.json';
 
 export const folderOf = (cluster: MysqlRef): string => `${refKey(cluster)}/backups/`;
 
+/** Returns the name prefix of the backups that started in this second. */
+export const namePrefixAt = (started: Date): string => started.toISOString().replace(/[-:]|\.\d+/g, '');
+
 /**
  * Returns a backup name such as 20261217T030000Z-ab12. The start time makes names sort by age, and the random
  * suffix separates backups that start in the same second.
  */
 export const newName = (started: Date): string =>
-  `${started.toISOString().replace(/[-:]|\.\d+/g, '')}-${randomBytes(2).toString('hex')}`;
+  `${namePrefixAt(started)}-${randomBytes(2).toString('hex')}`;
 
 const NAME = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z-[a-z0-9]{4}$/;
 

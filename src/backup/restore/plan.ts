@@ -7,7 +7,7 @@ import { contains, type GtidSet, parseGtidSet, union } from '../../mysql/gtid.ts
 import type { BackupJobContext } from '../job/context-and-shared-paths.ts';
 import { type BackupRun, Catalogue } from '../repository/backup-catalogue.ts';
 import type { Segment } from '../repository/index-of-one-segment.ts';
-import type { Manifest } from '../repository/manifest.ts';
+import { MAX_BACKUP_DURATION_MS, type Manifest } from '../repository/manifest.ts';
 import { ArchiveReader } from './binlog-archive-reader.ts';
 import { type Cutoff, EVERYTHING, isGtidInSet, type Selection } from './cutoff.ts';
 import {
@@ -45,8 +45,6 @@ export interface RestorePlan {
   readonly laterGapAt?: string;
 }
 
-/** The longest time that a backup can take, in milliseconds, which is its Job's deadline. */
-const MAX_BACKUP_DURATION_MS = 24 * 3_600_000;
 /** How far a target time may be in the future, in microseconds, because the user's clock may be ahead. */
 const CLOCK_TOLERANCE_MICROS = 60_000_000;
 

@@ -18,6 +18,33 @@ export interface RestoreSize {
   readonly logBytes: number;
 }
 
+/** A summary of the consecutive binlog segments that a check has found to continue the last backup. */
+export interface CheckedSegments {
+  /** The `since` of the segments' chain. */
+  readonly since: string;
+  /** `first` and `last` are the names of the segments at both ends. */
+  readonly first: string;
+  readonly last: string;
+  readonly count: number;
+  /** A digest of the segments' names and of the sizes of their objects. */
+  readonly digest: string;
+  /** The GTID set of the backup together with these segments. */
+  readonly gtids: string;
+}
+
+/** The result of the last check of the bucket. It has no time, so that an equal result needs no write. */
+export interface BucketCheck {
+  /** The name of the last successful backup at the time of the check. */
+  readonly backup: string;
+  /** The oldest intact backup of the recovery window. Absent if there is none. */
+  readonly oldest?: { readonly name: string; readonly time: string };
+  readonly segments?: CheckedSegments;
+  /** True if a binlog segment or index after the backup is missing or truncated. */
+  readonly hasGap?: boolean;
+  /** The value of status.shutdown.since when the check began. It shows that the check followed that time. */
+  readonly shutdown?: string;
+}
+
 export interface ArchiverStatus {
   /**
    * The UUID of the timeline (history of transactions) that is being archived; see
@@ -43,6 +70,12 @@ export interface ArchiverStatus {
    * then.
    */
   readonly missingBackup?: string;
+  /**
+   * The last check of the bucket. Absent until the Mysql's status names a backup.
+   *
+   * Legacy (data of b9a49cb): The archiver of that release did not record a check.
+   */
+  readonly checked?: BucketCheck;
   /**
    * The last archived transaction whose replay may not reproduce the original rows, such as IMPORT
    * TABLESPACE. The field stays set even after a backup contains the transaction.
@@ -79,7 +112,8 @@ export function parseArchiverStatus(text: string | undefined): ArchiverStatus | 
 
 function isArchiverStatus(found: unknown): found is ArchiverStatus {
   if (!hasTexts(found, ['history', 'since', 'last', 'gtids', 'at'])) return false;
-  const { since, last, gtids, at, failed, recovery, unsafe } = found;
+  const { since, last, gtids, at, failed, recovery, unsafe, checked } = found;
+  if (checked !== undefined && !isCheck(checked)) return false;
   if (unsafe !== undefined && !isUnsafe(unsafe)) return false;
   if (recovery !== undefined && !isRecovery(recovery)) return false;
   if (failed !== undefined && !hasTexts(failed, ['reason', 'message', 'at'])) return false;
@@ -89,6 +123,20 @@ function isArchiverStatus(found: unknown): found is ArchiverStatus {
 
 const isRecovery = (found: unknown): boolean =>
   hasTexts(found, ['backup', 'server']) && [found.dataBytes, found.logBytes].every(Number.isFinite);
+
+function isCheck(found: unknown): boolean {
+  if (!hasTexts(found, ['backup'])) return false;
+  const { oldest, segments } = found;
+  if (oldest !== undefined && !(hasTexts(oldest, ['name', 'time']) && millisOf(oldest.time) > 0))
+    return false;
+  return (
+    segments === undefined ||
+    (hasTexts(segments, ['since', 'first', 'last', 'digest', 'gtids']) &&
+      /^\d{8}T\d{9}Z/.test(segments.first) &&
+      Number.isFinite(segments.count) &&
+      isGtidSet(segments.gtids))
+  );
+}
 
 const isUnsafe = (found: unknown): boolean =>
   hasTexts(found, ['kind', 'gtid', 'committedAt', 'foundAt']) && isGtidSet(found.gtid);

@@ -1,7 +1,7 @@
 /**
  * Prepares a Mysql with backups for hibernation or sleep (docs/adr/0035). It makes the primary read-only,
- * records the final GTID set in the status, and waits until that set is archived. Once the members have
- * stopped, they cannot be queried for transactions that the bucket lacks.
+ * records the final GTID set in the status, and waits until that set is archived and the bucket is checked.
+ * Once the members have stopped, they cannot be queried for transactions that the bucket lacks.
  */
 
 import type { ShutdownRecord } from '../../api/mysql.ts';
@@ -12,6 +12,7 @@ import { contains, formatGtidSet, parseGtidSet, union } from '../../mysql/gtid.t
 import type { Action } from '../actions/action.ts';
 import type { Facts } from '../facts/facts.ts';
 import { isCatchingUp } from '../facts/write-blockers.ts';
+import { isBucketUnchecked } from '../features/backup/facts-bucket-check.ts';
 
 export interface ShutdownStep {
   readonly shutdown?: ShutdownRecord;
@@ -20,7 +21,14 @@ export interface ShutdownStep {
    */
   readonly waitsFor?: string;
   readonly actions?: readonly Action[];
+  readonly callsArchiver?: true;
 }
+
+/**
+ * The maximum time that a shutdown without a timeout waits for the check of the bucket. An archiver that is
+ * down must not keep the primary read-only when it has nothing left to upload.
+ */
+const CHECK_TIMEOUT_MS = 120_000;
 
 /**
  * Returns the next step before the members may stop. After `timeoutMs` they may stop even if the archive is
@@ -56,10 +64,25 @@ export function shutdownStep(facts: Facts, timeoutMs = Number.POSITIVE_INFINITY)
         }
       : { shutdown };
   }
-  const canArrive = primary && archive?.archiverStatus && !archive.failure;
-  return canArrive && !contains(parseGtidSet(archive.archiverStatus.gtids), parseGtidSet(executed))
-    ? { shutdown, waitsFor }
-    : { shutdown };
+  return { shutdown, ...awaitArchiver(facts, since, executed, timeoutMs) };
+}
+
+/** Returns what the shutdown still needs from the archiver, once the final GTID set is recorded. */
+function awaitArchiver(
+  { primary, archive, protection, at }: Facts,
+  since: string,
+  executed: string,
+  timeoutMs: number,
+): Pick<ShutdownStep, 'waitsFor' | 'callsArchiver'> {
+  const archiverStatus = archive?.archiverStatus;
+  if (!primary || !archiverStatus || archive.failure) return {};
+  const mayWait = Number.isFinite(timeoutMs) || at.getTime() - millisOf(since) < CHECK_TIMEOUT_MS;
+  // The primary's agent calls the archiver only after a write, so the reconciler asks for the check.
+  const check = mayWait && isBucketUnchecked({ protection, archive }, since);
+  const call = check && ({ callsArchiver: true } as const);
+  if (!contains(parseGtidSet(archiverStatus.gtids), parseGtidSet(executed)))
+    return { waitsFor: 'the last writes are archived', ...call };
+  return call ? { waitsFor: 'the bucket is checked', ...call } : {};
 }
 
 /**

@@ -109,6 +109,7 @@ export function decide(facts: Facts, settings: DesiredSettings): Decision {
     ...(agentProgress ? { agentProgress } : {}),
     ...(bootstrap ? { bootstrap } : {}),
     ...(shutdown ? { shutdown } : {}),
+    ...(conclusion.callsArchiver && { callsArchiver: true }),
     ...(rebuildCandidate ? { rebuildCandidate } : {}),
     ...(rebuilds.length > 0 ? { rebuilds } : {}),
     ...(requests.used.length > 0 ? { requests } : {}),

@@ -58,6 +58,8 @@ export interface Decision {
   readonly bootstrap?: BootstrapRecord;
   /** The value for status.shutdown, which records how the members stopped for hibernation or sleep. */
   readonly shutdown?: ShutdownRecord;
+  /** True if the members stop only after a run of the archiver, which the reconciler has to request. */
+  readonly callsArchiver?: true;
   /** When a planned change, such as a switchover, first had to wait for client sessions to finish. */
   readonly awaitingSessionsSince?: string;
   /** The member that the message advises to rebuild. */

@@ -27,6 +27,8 @@ export interface Conclusion {
    * The value for status.shutdown, which is set when the members are about to stop for hibernation or sleep.
    */
   readonly shutdown?: ShutdownRecord;
+  /** True if the members stop only after a run of the archiver, which the reconciler has to request. */
+  readonly callsArchiver?: true;
   /** The member that the message advises to rebuild. */
   readonly rebuildCandidate?: string;
   /** The member that is being rebuilt by a clone or is next in line, with its entry for status.rebuilds. */

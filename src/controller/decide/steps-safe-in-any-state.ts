@@ -151,7 +151,9 @@ const backUp: Step = ({ observed, protection, online }, { isUnderWay }) => {
   const { mysql, jobs, children, dueBackup, at } = observed;
   if (online.length === 0 || !dueBackup || dueBackup.job) return [];
   if (isPremature(dueBackup, at)) return [];
-  if (isUnderWay && at.getTime() - dueBackup.since < MAX_BACKUP_DELAY_MS) return [];
+  // At size 0, the change that is under way is the hibernation, which waits for this backup.
+  const mayDelay = isUnderWay && mysql.spec.size > 0;
+  if (mayDelay && at.getTime() - dueBackup.since < MAX_BACKUP_DELAY_MS) return [];
   const isRunning = runningPods(jobs.pods, 'backup').length > 0;
   // Check again that the backup is due, because a backup Job may have finished since the status was written.
   const good = protection.status?.lastSuccessfulBackup;

@@ -12,7 +12,7 @@ import { serveCluster } from '../../dev/fakes/serve-cluster.ts';
 import { enqueueMysqlsWithChangedTenants } from '../tenants/enqueue-mysqls-with-changed-tenants.ts';
 import { resync } from './resync.ts';
 
-test('the resync calls for the archive of each Mysql whose binary log is late, and of no other', async () => {
+test('the resync calls for the archive of each Mysql whose binary log is late, and of none without backups', async () => {
   const clock = () => new Date('2026-01-01T03:00:00Z');
   await using served = await serveCluster({ clock });
   const { cluster, client } = served;
@@ -37,6 +37,45 @@ test('the resync calls for the archive of each Mysql whose binary log is late, a
   );
   assert.deepEqual(called, ['a']);
   assert.deepEqual([result.late, result.undelivered], [1, 0]);
+});
+
+test('the resync has the bucket of an idle Mysql checked twice an hour, also in hibernation', async () => {
+  let minute = 0;
+  const clock = () => new Date(Date.UTC(2026, 0, 1, 3, minute));
+  await using served = await serveCluster({ clock });
+  const { cluster, client } = served;
+  const store = { bucket: 'backups' };
+  for (const [name, spec] of Object.entries({
+    idle: { size: 1, backup: { store } },
+    hibernated: { size: 0, backup: { store } },
+    failing: { size: 1, backup: { store } },
+    unarchived: { size: 1, backup: { store, continuous: false } },
+  }))
+    applyMysql(cluster, { namespace: 'default', name }, { image: 'mysql:8.4', ...spec });
+  const failed = { type: 'Protected', status: 'False', reason: 'ArchiveFailed', message: 'It failed.' };
+  const status = { conditions: [{ ...failed, lastTransitionTime: '2026-01-01T00:00:00Z' }] };
+  const { api } = cluster;
+  api.patch(
+    api.kindOf(API_VERSION, KIND),
+    'default',
+    'failing',
+    'merge',
+    { status },
+    { subresource: 'status' },
+  );
+  const called: Record<string, number[]> = {};
+  const options = { cluster: client, clock, period: 5, concurrency: 1, all: false, onUndelivered: () => {} };
+  const postToArchive = async ({ name }: { name: string }) => {
+    called[name] = [...(called[name] ?? []), minute];
+    return undefined;
+  };
+  for (; minute < 60; minute += 5)
+    await resync({ ...options, post: async () => undefined, postToArchive }, signal());
+  for (const name of ['idle', 'hibernated']) {
+    const [first = 0] = called[name] ?? [];
+    assert.deepEqual(called[name], [first, first + 30]);
+  }
+  assert.deepEqual([called.failing?.length, called.unarchived], [12, undefined]);
 });
 
 /**

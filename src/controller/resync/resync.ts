@@ -3,13 +3,14 @@
  * event for each Mysql that may not have converged. It changes no object itself.
  *
  * It also sends the archiver an event for each Mysql whose binlog archive is behind, because the events of
- * the primary's agent may be lost.
+ * the primary's agent may be lost. Every other Mysql with an archive gets one twice an hour, so that its
+ * bucket is checked even while nothing is written.
  *
  * Legacy (pods of 256a944): Agents of that release never call the archiver, so only the resync's events
  * get their binary logs archived.
  */
 
-import { conditionOf, type Mysql } from '../../api/mysql.ts';
+import { conditionOf, isArchived, type Mysql } from '../../api/mysql.ts';
 import { LABEL, type MysqlRef, refKey, refOf } from '../../api/object-names-labels-and-ports.ts';
 import { isAsleep } from '../../api/sleep-state-annotation.ts';
 import { asFailure, type Failure } from '../../errors.ts';
@@ -101,12 +102,14 @@ export async function resync(options: ResyncOptions, signal: AbortSignal): Promi
   };
   const versions = new UnwatchedChangeDetector();
   const late: MysqlRef[] = [];
+  const toCheck: MysqlRef[] = [];
   for await (const page of cluster.pages('Mysql', { limit: PAGE_SIZE }, signal)) {
     for (const mysql of page) {
       // A Mysql that is being deleted is left to garbage collection.
       if (mysql.metadata.deletionTimestamp) continue;
       tally.mysqls += 1;
       if (mysql.status?.backup?.behindSince && !isDown(mysql)) late.push(refOf(mysql));
+      else if (isArchived(mysql) && (all || isCheckDue(mysql, now, period))) toCheck.push(refOf(mysql));
       if (!(await survey?.check(mysql, signal)) && !needsReconcile(mysql)) {
         tally.settled += 1;
         versions.add(mysql, survey?.servedBy(mysql));
@@ -122,7 +125,7 @@ export async function resync(options: ResyncOptions, signal: AbortSignal): Promi
   for (const ref of changed) await begin(deliver(ref));
   // The archiver's events come last, because it responds only after doing its work. Its failures do not count
   // as failures of the resync.
-  if (postToArchive) for (const ref of late) await begin(postToArchive(ref, signal));
+  if (postToArchive) for (const ref of [...late, ...toCheck]) await begin(postToArchive(ref, signal));
   await Promise.all(underWay);
   failure ??= survey?.failure;
   return {
@@ -132,6 +135,21 @@ export async function resync(options: ResyncOptions, signal: AbortSignal): Promi
     ...(unread && { failure: `Secrets were not compared: ${unread.message}` }),
     ...(failure && { failure: `MysqlDatabases were not checked: ${failure.message}` }),
   };
+}
+
+const HALF_HOUR_MS = 1_800_000;
+
+/**
+ * True if the archiver should check this Mysql's bucket in this run. Two checks an hour leave time for a
+ * finding to reach the status within the hour. A check that has failed is repeated in every run, because the
+ * agent of an idle Mysql would not call again.
+ */
+function isCheckDue(mysql: Mysql, now: Date, period: number): boolean {
+  const times = [now, new Date(now.getTime() + HALF_HOUR_MS)];
+  return (
+    times.some((time) => isHourlyReconcileSlot(mysql.metadata.uid ?? '', time, period)) ||
+    (conditionOf(mysql.status, 'Protected')?.reason === 'ArchiveFailed' && !isDown(mysql))
+  );
 }
 
 /** True if the Mysql is asleep or hibernated, so the archiver has no member to read from. */

@@ -105,6 +105,7 @@ export async function startEmbedded(options: StartOptions, show: Printer): Promi
     // A simulated pooler pod cannot fail once it is ready, so its login check always succeeds.
     pooler: servers?.pooler ?? (async () => ({ is: 'served' })),
     poolerPasswords: servers?.poolerPasswords ?? { lacking: async () => [], send: () => undefined },
+    callArchiver: (ref, signal): Promise<string | undefined> => callArchive(ref, signal),
     log: show.log,
     clock,
     host: '127.0.0.1',

@@ -553,6 +553,7 @@ export class World {
     };
     const end = (result: ReconcileResult) => {
       this.#stirred += 1;
+      if (result.callsArchiver) void this.#archivist.reconcile(ref);
       this.trace(
         `pass${mark} ${counted ? reconcileNumber : ''} over ${refKey(ref)}: ${result.state}, ${result.writes} writes. ${result.message}`,
       );

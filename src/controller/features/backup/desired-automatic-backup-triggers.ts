@@ -4,7 +4,8 @@
  * The first backup is taken immediately. So is a backup after a gap in the binlog archive or in a new
  * timeline, because no restore could reach a later point without it. A backup is also taken after a missed
  * scheduled run (as during hibernation), after an upgrade to another MySQL series, when the last backup is
- * missing or outdated, and when the binary log has outgrown the data.
+ * outdated, when the bucket has lost a part of it or of the log after it, and when the binary log has
+ * outgrown the data.
  */
 
 import type { CronJob, Job } from 'kubernetes-types/batch/v1.d.ts';
@@ -15,6 +16,7 @@ import { millisOf } from '../../../api/timestamp.ts';
 import { NOT_BACKED_UP } from '../../../api/velero-labels.ts';
 import { type ArchiverStatus, archiverStatusOn } from '../../../backup/status/archiver-status.ts';
 import { growthBackupDueAt } from '../../../backup/status/backup-due-by-binlog-growth.ts';
+import { hasLostObjects } from '../../../backup/status/bucket-findings.ts';
 import { seriesOf } from '../../../mysql/upgrade-paths.ts';
 import { digest } from '../../desired/detect-object-drift.ts';
 import { destinationDigest } from '../../desired/job-template.ts';
@@ -99,7 +101,7 @@ export function backupDueNow(
   now: Date,
 ): DueBackup | undefined {
   const hasGroup = mysql.status?.bootstrap !== undefined;
-  if (!mysql.spec.backup || mysql.spec.size === 0 || !hasGroup) return undefined;
+  if (!mysql.spec.backup || !hasGroup) return undefined;
   if (!cronJob || !isOurs(mysql, cronJob)) return undefined;
   const place = destinationDigest(mysql.spec.backup);
   // After a change of the store or key, wait for the next reconcile, because the observed CronJob still has
@@ -110,6 +112,8 @@ export function backupDueNow(
   const nameFor = (cause: string) =>
     `${backupName(mysql.metadata.name)}-${digest([cause, place]).slice(0, 6)}`;
   const archiverStatus = isArchived(mysql) ? archiverStatusOn(cronJob) : undefined;
+  // Only lost objects are worth a backup before hibernation, because the volumes would be the only copy.
+  if (mysql.spec.size === 0 && !hasLostObjects(good, archiverStatus)) return undefined;
   const cause =
     good &&
     (lost(mysql, good, archiverStatus) ??
@@ -169,7 +173,7 @@ const lost = (
   { name }: NonNullable<LastSuccessfulBackup>,
   archiverStatus: ArchiverStatus | undefined,
 ): Cause | undefined =>
-  archiverStatus?.missingBackup === name
+  hasLostObjects({ name }, archiverStatus)
     ? { what: `lost ${name}`, since: unprotectedSince(status) }
     : undefined;
 

@@ -8,6 +8,7 @@ import { conditionOf, isArchived, type MysqlStatus } from '../../../api/mysql.ts
 import type { ProtectionReason } from '../../../api/reasons.ts';
 import { millisOf, timestamp } from '../../../api/timestamp.ts';
 import { type ArchiverStatus, archiverStatusOn } from '../../../backup/status/archiver-status.ts';
+import { checkOf } from '../../../backup/status/bucket-findings.ts';
 import { readValue } from '../../../mysql/agent-protocol/agent-published-values.ts';
 import { ARCHIVE_LATE_MS } from '../../../mysql/agent-protocol/archive-delay-threshold.ts';
 import { timelineOf, timeOf } from '../../../mysql/group/timeline-marker-gtids.ts';
@@ -129,6 +130,17 @@ export function archiveStatus(
     ...(point ? { lastRecoverabilityPoint: point } : {}),
     ...(behindSince ? { behindSince: timestamp(behindSince) } : {}),
   };
+}
+
+/**
+ * Returns the status with the start of the recovery window that the archiver has found. The backup Job has
+ * reported that start too, but the oldest backup may have been deleted since.
+ */
+export function withOldestBackup(status: BackupStatus, archive: Archive | undefined): BackupStatus {
+  const check = checkOf(status.lastSuccessfulBackup, archive?.archiverStatus);
+  if (!check) return status;
+  const { firstRecoverabilityPoint: _, ...rest } = status;
+  return check.oldest ? { ...status, firstRecoverabilityPoint: check.oldest.time } : rest;
 }
 
 /**

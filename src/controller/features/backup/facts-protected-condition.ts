@@ -20,7 +20,7 @@ import {
   nextBackupDeadline,
 } from './desired-next-backup-deadline.ts';
 import type { BackupStatus } from './desired-recheck-after-mismatch.ts';
-import { type Archive, archiveProblem, archiveStatus } from './facts-binlog-archive.ts';
+import { type Archive, archiveProblem, archiveStatus, withOldestBackup } from './facts-binlog-archive.ts';
 import { replaySettingsStatus } from './facts-binlog-replay-settings.ts';
 import { obstacleToRestore } from './facts-restorable.ts';
 import {
@@ -71,7 +71,7 @@ export function protectionOf(
     mysql.spec.size > 0 && children.backupJob ? nextBackupDeadline(backup.schedule, good, since) : undefined;
   const due = deadlineWithSleep(mysql, observed.sleepRecord, good, next);
   const status = {
-    ...ofRuns,
+    ...withOldestBackup(ofRuns, archive),
     ...(good && { lastSuccessfulBackup: withVersion(good, observed, archive?.archiverStatus) }),
     ...replaySettingsStatus(observed),
     ...(due ? { due: timestamp(due) } : {}),

@@ -6,6 +6,7 @@ import { specSize } from '../../../api/mysql.ts';
 import type { ProtectionReason } from '../../../api/reasons.ts';
 import type { ArchiverStatus } from '../../../backup/status/archiver-status.ts';
 import { restoreCapacityBytes } from '../../../backup/status/backup-due-by-binlog-growth.ts';
+import { checkOf } from '../../../backup/status/bucket-findings.ts';
 import { compareVersions } from '../../../mysql/dialect-for-version.ts';
 import { seriesOf, upgradeObstacle } from '../../../mysql/upgrade-paths.ts';
 import type { Observed } from '../../observe/observed.ts';
@@ -25,6 +26,24 @@ export const versionsIn = ({ mysql, reports }: Observed): readonly string[] =>
     ...(mysql.status?.members ?? []).flatMap(({ version }) => version ?? []),
   ].sort(compareVersions);
 
+/** Describes the objects that the archiver has found missing or damaged, if there are any. */
+function lossInBucket(
+  good: Backup,
+  { mysql, children }: Observed,
+  archiverStatus: ArchiverStatus | undefined,
+): { readonly reason: ProtectionReason; readonly message: string } | undefined {
+  const isHibernated = mysql.spec.size === 0 && !children.statefulSet?.spec?.replicas;
+  const next = isHibernated
+    ? 'Keep the volumes, and raise spec.size to take the next backup.'
+    : 'The next backup starts now.';
+  const advice = `is missing from the bucket or damaged. Check the bucket's lifecycle rules. ${next}`;
+  if (archiverStatus?.missingBackup === good.name)
+    return { reason: 'BackupMissing', message: `The last backup, ${good.name}, ${advice}` };
+  return checkOf(good, archiverStatus)?.hasGap
+    ? { reason: 'Gap', message: `A part of the binary log after the last backup, ${good.name}, ${advice}` }
+    : undefined;
+}
+
 export function obstacleToRestore(
   good: Backup,
   observed: Observed,
@@ -32,11 +51,8 @@ export function obstacleToRestore(
 ): { readonly reason: ProtectionReason; readonly message: string } | undefined {
   const { mysql } = observed;
   const { name, version, dataBytes = 0 } = good;
-  if (archiverStatus?.missingBackup === name)
-    return {
-      reason: 'BackupMissing',
-      message: `The last backup, ${name}, is missing from the bucket or damaged. Check the bucket's lifecycle rules. The next backup starts now.`,
-    };
+  const loss = lossInBucket(good, observed, archiverStatus);
+  if (loss) return loss;
   const backup = { ...mysql.status?.backup, ...replaySettingsStatus(observed) };
   const outdated = unreplayableChangeSinceBackup(
     { ...mysql, status: { ...mysql.status, backup } },

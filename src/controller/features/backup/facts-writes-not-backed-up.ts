@@ -6,6 +6,7 @@ import { conditionOf } from '../../../api/mysql.ts';
 import type { ProtectionReason } from '../../../api/reasons.ts';
 import { millisOf, timestamp } from '../../../api/timestamp.ts';
 import type { ArchiverStatus } from '../../../backup/status/archiver-status.ts';
+import { checkOf } from '../../../backup/status/bucket-findings.ts';
 import { contains, type GtidSet, isGtidSet, parseGtidSet, union } from '../../../mysql/gtid.ts';
 import type { WrittenGtids } from '../../facts/known-written-gtids.ts';
 import type { Observed } from '../../observe/observed.ts';
@@ -61,9 +62,32 @@ export function missingWritesOf(
       message:
         'The agent of the primary fails, so new writes reach the bucket late, and the operator cannot track them. Repair the agent.',
     };
-  if (written.isComplete) return undefined;
+  if (written.isComplete) return written.isStopped ? uncheckedBucket(observed, good, archive) : undefined;
   if (written.isStopped) return unknown('the members stopped without a record of their last transaction');
   return isLongUnavailable(observed) ? unknown('members do not answer') : undefined;
+}
+
+/**
+ * Returns the assessment of a Mysql whose members have stopped before the archiver checked the bucket.
+ *
+ * Legacy (data of b9a49cb): That release recorded no check at all. Its stopped Mysqls keep their condition
+ * until the first check, so that an upgrade raises no alert.
+ */
+function uncheckedBucket(
+  { mysql }: Observed,
+  good: NonNullable<LastSuccessfulBackup>,
+  archive: Archive | undefined,
+): MissingWrites | undefined {
+  const since = mysql.status?.shutdown?.since;
+  const archiverStatus = archive?.archiverStatus;
+  if (!since || !archiverStatus?.checked || checkOf(good, archiverStatus)?.shutdown === since)
+    return undefined;
+  return {
+    holds: undefined,
+    reason: 'NotCompared',
+    message:
+      'The members stopped before the archiver had checked the bucket for missing objects. Keep the volumes until it has.',
+  };
 }
 
 interface Restorable {

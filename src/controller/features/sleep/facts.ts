@@ -66,6 +66,8 @@ export function causeToWake({ observed, protection }: Facts): string | undefined
   if (runningPods(jobs.pods, 'backup').length > 0) return 'a backup is running';
   const due = protection.status?.due;
   if (record?.phase === 'Asleep' && due && at.getTime() > millisOf(due)) return 'a backup is overdue';
+  if (record?.phase === 'Asleep' && (protection.reason === 'Gap' || protection.reason === 'BackupMissing'))
+    return 'a restore needs a new backup';
   return doorbellTrouble(observed);
 }
 

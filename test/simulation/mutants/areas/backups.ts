@@ -106,7 +106,7 @@ export const backups: readonly Guard[] = [
     name: 'members-go-first',
     against: 'the first backup copies the member that new members want to clone',
     file: 'src/controller/decide/steps-safe-in-any-state.ts',
-    find: 'if (isUnderWay && at.getTime() - dueBackup.since < MAX_BACKUP_DELAY_MS) return [];',
+    find: 'if (mayDelay && at.getTime() - dueBackup.since < MAX_BACKUP_DELAY_MS) return [];',
     replace: '',
     killers: ['src/controller/decide/steps-safe-in-any-state.test.ts'],
   },

@@ -81,9 +81,9 @@ export const certificates: readonly Guard[] = [
   {
     name: 'missing-backup',
     against: 'Protected stays True for a backup that is gone',
-    file: 'src/backup/archiver/track-restore-size.ts',
-    find: 'if (!manifest) return { missingBackup: backup };',
-    replace: 'if (!manifest) return {};',
+    file: 'src/backup/archiver/check-bucket.ts',
+    find: 'missingBackup: backup, checked',
+    replace: 'checked',
     killers: ['src/controller/reconcile.backup.test.ts'],
   },
   {

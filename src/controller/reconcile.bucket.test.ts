@@ -1,0 +1,171 @@
+/** Tests what follows when the bucket loses objects, with the real archiver and simulated members. */
+import assert from 'node:assert/strict';
+import { Readable } from 'node:stream';
+import { describe, test } from 'node:test';
+import { runNow } from '../../test/support/hands.ts';
+import { aProtectedStage, bringLog, condition, STORE, until, write } from '../../test/support/protected.ts';
+import { isWrite, REF, type Stage } from '../../test/support/stage.ts';
+import type { MysqlSpec } from '../api/mysql.ts';
+
+const MINUTE = 60_000;
+const backup = { store: STORE };
+const sleep = { afterIdle: '1m' };
+
+const protection = (stage: Stage) => {
+  const { status, reason } = condition(stage, 'Protected') ?? assert.fail();
+  return `${status} ${reason}`;
+};
+const stateOf = (stage: Stage) => condition(stage, 'Ready')?.reason;
+const backups = (stage: Stage) => stage.live('Mysql').status.backup;
+const lastBackup = (stage: Stage): string => backups(stage).lastSuccessfulBackup.name;
+const bucketOf = (stage: Stage) => stage.cluster.buckets.find(STORE.bucket) ?? assert.fail();
+const keysOf = async (stage: Stage, part: string) =>
+  (await bucketOf(stage).names()).filter((key) => key.includes(part)).sort();
+
+async function archiveWrite(stage: Stage): Promise<void> {
+  stage.advance(5_000);
+  assert.ok(write(stage));
+  await bringLog(stage);
+}
+
+/** Returns a Protected stage with two segments after its backup. */
+async function anArchivedStage(spec: Partial<MysqlSpec> = {}): Promise<Stage> {
+  const stage = await aProtectedStage({ size: 1, backup, ...spec });
+  await archiveWrite(stage);
+  await archiveWrite(stage);
+  return stage;
+}
+
+/** Deletes both objects of the segment before the newest one. */
+async function loseSegment(stage: Stage): Promise<void> {
+  for (const key of (await keysOf(stage, '/log/')).slice(-4, -2)) await bucketOf(stage).remove(key);
+}
+
+async function assertNoMoreWrites(stage: Stage): Promise<void> {
+  await bringLog(stage);
+  await stage.converged();
+  stage.requests.length = 0;
+  stage.advance(1_000);
+  assert.equal(await bringLog(stage), false);
+  await stage.reconcile();
+  assert.deepEqual(stage.requests.filter(isWrite), []);
+}
+
+describe('a running Mysql', () => {
+  const truncateNewestIndex = async (stage: Stage) =>
+    void (await bucketOf(stage).write((await keysOf(stage, '/log/')).at(-1) ?? '', Readable.from(['{'])));
+
+  for (const [fault, damage] of [
+    ['a segment is deleted', loseSegment],
+    ['the newest index is truncated', truncateNewestIndex],
+  ] as const)
+    test(`reports a gap and takes one backup when ${fault}`, async () => {
+      await using stage = await anArchivedStage();
+      const first = lastBackup(stage);
+      await assertNoMoreWrites(stage);
+      await damage(stage);
+      assert.equal(await bringLog(stage), true);
+      await until(stage, () => {
+        if (protection(stage) !== 'True Fresh') assert.equal(protection(stage), 'False Gap');
+        return lastBackup(stage) !== first;
+      });
+      await archiveWrite(stage);
+      await assertNoMoreWrites(stage);
+      assert.equal(protection(stage), 'True Fresh');
+      assert.equal((await keysOf(stage, 'manifest.json')).length, 2);
+    });
+
+  test('starts its recovery window at the oldest backup that exists', async () => {
+    await using stage = await anArchivedStage();
+    const first = lastBackup(stage);
+    const { firstRecoverabilityPoint } = backups(stage);
+    runNow(stage.cluster, { ...REF, name: 'db-backup' }, 'now');
+    await until(stage, () => lastBackup(stage) !== first);
+    await assertNoMoreWrites(stage);
+    assert.equal(backups(stage).firstRecoverabilityPoint, firstRecoverabilityPoint);
+
+    await bucketOf(stage).remove((await keysOf(stage, first)).at(-1) ?? '');
+    assert.equal(await bringLog(stage), true);
+    await assertNoMoreWrites(stage);
+    assert.equal(backups(stage).firstRecoverabilityPoint, backups(stage).lastSuccessfulBackup.time);
+    assert.equal(protection(stage), 'True Fresh');
+  });
+});
+
+describe('members that are about to stop', () => {
+  for (const [state, spec] of [
+    ['Hibernated', { size: 0, backup }],
+    ['Asleep', { size: 1, backup, sleep }],
+  ] as const)
+    test(`take a backup after a gap that nobody had noticed, and are then ${state}`, async () => {
+      await using stage = await anArchivedStage();
+      const first = lastBackup(stage);
+      await loseSegment(stage);
+      stage.apply(spec);
+      await until(stage, () => protection(stage) === 'False Gap' || stateOf(stage) === state, 2_000);
+      await until(stage, () => stateOf(stage) === state, 2_000);
+      assert.notEqual(lastBackup(stage), first);
+      await assertNoMoreWrites(stage);
+      assert.deepEqual([stateOf(stage), protection(stage)], [state, 'True Fresh']);
+    });
+
+  test('hibernate unprotected if the backup after a gap fails', async () => {
+    await using stage = await anArchivedStage();
+    await loseSegment(stage);
+    await bringLog(stage);
+    stage.cluster.buckets.isAway = true;
+    stage.apply({ size: 0, backup });
+    await until(stage, () => stateOf(stage) === 'Hibernated', 5_000);
+    assert.equal(protection(stage), 'False BackupFailed');
+  });
+
+  test('hibernate unprotected if the backup after a gap never starts', async () => {
+    await using stage = await anArchivedStage();
+    await loseSegment(stage);
+    stage.intercept = ({ method, path }) =>
+      method === 'POST' && path.includes('/jobs') ? { status: 403 } : undefined;
+    stage.apply({ size: 0, backup });
+    await until(stage, () => /Waiting for a new backup/.test(condition(stage, 'Ready')?.message ?? ''));
+    stage.advance(16 * MINUTE);
+    await until(stage, () => stateOf(stage) === 'Hibernated');
+    assert.equal(protection(stage), 'False Gap');
+    assert.match(condition(stage, 'Protected')?.message ?? '', /Keep the volumes/);
+  });
+
+  test('fall asleep without the archiver, and are Protected only after its check', async () => {
+    await using stage = await anArchivedStage({ sleep });
+    stage.isArchiverAway = true;
+    await until(stage, () => stateOf(stage) === 'Asleep', 10_000);
+    assert.equal(protection(stage), 'Unknown NotCompared');
+    assert.equal(await bringLog(stage), true);
+    await stage.converged();
+    assert.equal(protection(stage), 'True Fresh');
+  });
+});
+
+describe('a Mysql whose members have stopped', () => {
+  test('reports a gap in hibernation, and takes the backup when it resumes', async () => {
+    await using stage = await anArchivedStage();
+    const first = lastBackup(stage);
+    stage.apply({ size: 0, backup });
+    await stage.converged();
+    await loseSegment(stage);
+    assert.equal(await bringLog(stage), true);
+    await assertNoMoreWrites(stage);
+    assert.deepEqual([stateOf(stage), protection(stage)], ['Hibernated', 'False Gap']);
+    stage.apply({ size: 1, backup });
+    await until(stage, () => protection(stage) === 'True Fresh', 2_000);
+    assert.notEqual(lastBackup(stage), first);
+  });
+
+  test('wakes for the backup after a gap, and sleeps again', async () => {
+    await using stage = await anArchivedStage({ sleep });
+    const first = lastBackup(stage);
+    await until(stage, () => stateOf(stage) === 'Asleep', 5_000);
+    await loseSegment(stage);
+    await bringLog(stage);
+    await until(stage, () => lastBackup(stage) !== first, 2_000);
+    await until(stage, () => stateOf(stage) === 'Asleep', 5_000);
+    assert.equal(protection(stage), 'True Fresh');
+  });
+});
