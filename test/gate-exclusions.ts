@@ -40,6 +40,10 @@ export const EXCLUDED_FILES: readonly Exclusion[] = [
     ],
   },
   {
+    reason: 'It takes four backups and two restores. The gate has the same faults with simulated members.',
+    files: ['test/mysqld/backup/lost-objects.test.ts'],
+  },
+  {
     reason: 'They wait for real backoffs and hung servers, for two to six minutes each.',
     files: [
       'test/mysqld/group/failed-start.test.ts',
