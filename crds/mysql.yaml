@@ -1302,6 +1302,32 @@ spec:
                     observed: { type: string, description: Internal. A digest of the MysqlDatabases that were last reconciled. Absent while they are being reconciled. }
                     applied: { type: string, description: "A keyed digest of the desired state of the MysqlDatabases. Absent while a part of it, such as an account lock, is not applied on the members." }
                     waiting: { type: string, description: 'The account locks, revocations and hand-overs that are not executed, and why. The Degraded condition repeats it.' }
+                accounts:
+                  type: object
+                  description: The result of the last comparison of the primary's accounts with spec.users.
+                  properties:
+                    checked: { type: string, description: Internal. A checksum of the accounts and users that were compared. Absent while another comparison is due. }
+                    findings:
+                      type: array
+                      description: The first 50 differences that the operator leaves alone or cannot mend yet.
+                      items:
+                        type: object
+                        required: [user, cause, message]
+                        properties:
+                          user: { type: string, description: The name of the user. }
+                          cause:
+                            type: string
+                            enum: [Dropped, Locked, PasswordChanged, PasswordExpired, PasswordExpiring, Authentication, Shadowed, Revoked, LimitChanged, RepairWaits, TableMissing]
+                            description: The kind of the difference.
+                          message: { type: string, description: The difference and how to restore access. }
+                    omitted: { type: integer, description: The number of further findings. }
+                    nextExpiry:
+                      type: object
+                      description: The password that expires first. Absent if none has a lifetime.
+                      required: [user, time]
+                      properties:
+                        user: { type: string, description: The name of the user. }
+                        time: { type: string, format: date-time, description: When the password expires. }
                 drops:
                   type: object
                   description: >-

@@ -39,7 +39,7 @@ data:
       return { status = "Healthy", message = ready.message }
     end
     -- the Mysql, its consent or a password may come later, and must not fail the sync
-    local failed = { NameTaken = true, DropRefused = true, QuotaExceeded = true, SecretFailed = true, Refused = true, DefinerMissing = true }
+    local failed = { NameTaken = true, DropRefused = true, QuotaExceeded = true, SecretFailed = true, Refused = true, DefinerMissing = true, UserLocked = true }
     if failed[ready.reason] then
       return { status = "Degraded", message = ready.message }
     end

@@ -1,5 +1,6 @@
 /** Connects each task of the agent to its adapter, and lists the tasks in the order in which they run. */
 
+import { accountDriftPort } from './adapters/accounts/accounts-checksum.ts';
 import { rootLoginPort } from './adapters/accounts/check-root-login.ts';
 import { rotationPort } from './adapters/accounts/password-rotation.ts';
 import { userPasswordsPort } from './adapters/accounts/read-and-try-user-passwords.ts';
@@ -45,6 +46,7 @@ import { StatementCount } from './adapters/unlogged/count-suspect-statements.ts'
 import { evidencePort } from './adapters/unlogged/read-and-store-evidence.ts';
 import { writingProbeState } from './adapters/write-state-file-for-probes.ts';
 import { checkingRoot } from './tasks/accounts/check-root-login.ts';
+import { watchingAccounts } from './tasks/accounts/notify-on-drift.ts';
 import { SystemPasswordRotation } from './tasks/accounts/rotate-system-account-passwords.ts';
 import { watchingUserPasswords } from './tasks/accounts/watch-passwords-and-warm-cache.ts';
 import { closingStaleReaders } from './tasks/applier/disconnect-stale-readers.ts';
@@ -147,6 +149,7 @@ export function agentTasksOf(context: Context, publisher: Publisher, pod: PodCon
     rotation: skipDuringTakeover(rotation.task),
     root: checkingRoot(context, rootLoginPort(pod), rotation),
     userPasswords: watchingUserPasswords(context, userPasswordsPort(pod)),
+    accountDrift: skipDuringTakeover(watchingAccounts(context, accountDriftPort(pod))),
     tls: reloadingTls(context, tlsPort(pod)),
     probes: testingPeerReachability(context, peerReachabilityPort(pod)),
 

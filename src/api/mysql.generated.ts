@@ -1665,6 +1665,49 @@ applied?: string
 waiting?: string
 }
 /**
+ * The result of the last comparison of the primary's accounts with spec.users.
+ */
+accounts?: {
+/**
+ * Internal. A checksum of the accounts and users that were compared. Absent while another comparison is due.
+ */
+checked?: string
+/**
+ * The first 50 differences that the operator leaves alone or cannot mend yet.
+ */
+findings?: {
+/**
+ * The name of the user.
+ */
+user: string
+/**
+ * The kind of the difference.
+ */
+cause: ("Dropped" | "Locked" | "PasswordChanged" | "PasswordExpired" | "PasswordExpiring" | "Authentication" | "Shadowed" | "Revoked" | "LimitChanged" | "RepairWaits" | "TableMissing")
+/**
+ * The difference and how to restore access.
+ */
+message: string
+}[]
+/**
+ * The number of further findings.
+ */
+omitted?: number
+/**
+ * The password that expires first. Absent if none has a lifetime.
+ */
+nextExpiry?: {
+/**
+ * The name of the user.
+ */
+user: string
+/**
+ * When the password expires.
+ */
+time: string
+}
+}
+/**
  * Internal. The id of the drop request of each entry with `ensure: absent`. The id is empty, and nothing is dropped, if the entry is older than the data or the Mysql object.
  */
 drops?: {

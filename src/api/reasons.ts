@@ -91,6 +91,9 @@ export const CONDITIONS = {
     means: 'members are missing, or intervention is required',
     reasons: {
       Refused: 'a change is rejected or has to wait; the message says which one, and why',
+      AccountDrift:
+        'the account of a user in `spec.users` was dropped, locked or changed by SQL, or its password has expired. The message says how to restore access. Ready stays True',
+      PasswordExpiring: 'the password of a user in `spec.users` expires within two weeks. Ready stays True',
       AsExpected: 'nothing is wrong',
     },
   },
@@ -160,6 +163,9 @@ export const EVENTS = {
   SessionsEnded:
     'sessions were ended because they blocked a planned change or replication; the message names them',
   Refused: CONDITIONS.Degraded.reasons.Refused,
+  AccountDrift:
+    'the account of a user in `spec.users` differs from the spec; the message says how to restore access',
+  PasswordExpiring: 'the password of a user in `spec.users` expires within two weeks',
   Certificate: 'something is wrong with the certificate in `spec.tlsSecret`, or it expires soon',
   Storage: 'a volume is nearly full, or its expansion has failed',
   WritesRejected: 'writes failed with error 3098, 3100 or 3231; the message names the tables or the limit',
@@ -186,6 +192,7 @@ export const DATABASE_REASONS = {
   NameTaken: 'the database or a user has another owner, such as another MysqlDatabase',
   QuotaExceeded: 'the namespace has reached a limit of `spec.sharing.perNamespace`',
   PasswordMissing: 'a `passwordSecret` has no usable password. An existing account stays as it is',
+  UserLocked: "an administrator has locked a user's account by SQL. The operator does not unlock it",
   SecretFailed: 'a connection Secret cannot be written',
   Refused:
     'MySQL rejects a statement or the login, or a change of a user would break objects that have the user as definer',

@@ -329,6 +329,7 @@ describe('a reconcile', () => {
       setPrimary: members.setPrimary.bind(members),
       setReadOnly: members.setReadOnly.bind(members),
       setUsers: members.setUsers.bind(members),
+      reviewAccounts: members.reviewAccounts.bind(members),
       setUpPooler: members.setUpPooler.bind(members),
       report: async (...args) => {
         last = await members.report(...args);

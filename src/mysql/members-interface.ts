@@ -169,6 +169,8 @@ export interface SuccessfulReport {
    * version is too old.
    */
   readonly users: SetUsersResult | undefined;
+  /** A checksum of the accounts of `ReportOptions.declaredUsers`. Only the primary reports it. */
+  readonly accountsChecksum?: string;
   /** True if the member's data has ever included a tenant. */
   readonly hasTenants?: true;
   /**
@@ -348,6 +350,17 @@ export interface WantedUsers {
    * since.
    */
   readonly givenOnCopy?: readonly string[];
+  /** A keyed digest of each present user's password, by which the server's record recognizes a rotation. */
+  readonly passwordDigests?: Readonly<Record<string, string>>;
+  /** The password in each user's connection Secret, if it differs from the wanted one. */
+  readonly published?: Readonly<Record<string, string>>;
+  /**
+   * The users whose account an administrator has dropped or given another password, and whose password has
+   * not been rotated since.
+   *
+   * Legacy (data of b9a49cb): That release records no password digests, so the first `setUsers` needs this.
+   */
+  readonly withheld?: readonly string[];
   /** The database and user names that admitted MysqlDatabases request, each as an `ownerKey`. */
   readonly inUse?: readonly string[];
   /**
@@ -368,6 +381,36 @@ export interface SetUsersResult {
   readonly drops?: WantedUsers['drops'];
   /** The entries that a lock kept from being applied, and when, in milliseconds since the epoch. */
   readonly postponed?: { readonly fields: readonly string[]; readonly at: number };
+}
+
+/** A way in which a user's account differs from its declaration, and that the operator leaves alone. */
+export interface AccountFinding {
+  readonly user: string;
+  readonly cause:
+    | 'Dropped'
+    | 'Locked'
+    | 'PasswordChanged'
+    | 'PasswordExpired'
+    | 'PasswordExpiring'
+    | 'Authentication'
+    | 'Shadowed'
+    | 'Revoked'
+    | 'LimitChanged'
+    | 'RepairWaits'
+    | 'TableMissing';
+  /** The cause and the way out, worded to follow the user's field and a colon. */
+  readonly message: string;
+}
+
+/** The result of comparing the primary's accounts with spec.users. */
+export interface AccountsReview {
+  readonly findings: readonly AccountFinding[];
+  /** True if `setUsers` has work to do although the spec is unchanged, such as a grant on a new table. */
+  readonly isRepairDue: boolean;
+  /** False if time ran out before all passwords were checked. */
+  readonly isComplete: boolean;
+  /** The password that expires first, with the time in RFC 3339. */
+  readonly nextExpiry?: { readonly user: string; readonly time: string };
 }
 
 export interface AccountName {
@@ -441,6 +484,8 @@ export interface ReportOptions {
   readonly withPoolerSetup?: boolean;
   /** The databases on which users have privileges, and that the operator does not create. */
   readonly expectedDatabases?: readonly string[];
+  /** The users whose accounts the primary's `accountsChecksum` covers. */
+  readonly declaredUsers?: readonly string[];
 }
 
 /** The members whose sessions hold up a planned change, with the next primary first, and the grace period. */
@@ -513,6 +558,16 @@ export interface Members {
    * does not stop the others, and shows in the next report.
    */
   setUsers(primary: Member, access: Access, wanted: WantedUsers, signal: AbortSignal): Promise<void>;
+  /**
+   * Compares the primary's accounts with the wanted users, and changes nothing. The last `setUsers` must have
+   * processed `wanted`.
+   */
+  reviewAccounts(
+    primary: Member,
+    access: Access,
+    wanted: WantedUsers,
+    signal: AbortSignal,
+  ): Promise<AccountsReview>;
 
   /**
    * Installs a pooler's routines, account and grants on the primary. Any refusal shows in the next report.

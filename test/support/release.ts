@@ -8,17 +8,18 @@ import { TEST_TOOLS } from './tools.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 /** The release from which upgrades are tested. */
-export const RELEASED = '7254da1';
+export const RELEASED = 'b9a49cb';
 /**
  * The oldest releases whose state every later one must open. `modes`: standalone, sleeping and following
  * Mysqls, and what a running pod's agent publishes. `tenants`: MysqlDatabases, the agent's files, and poolers,
- * which then ran MySQL Router.
+ * which then ran MySQL Router. `consent`: the records of consent and definers, and the pooler's probe.
  */
 export const FIRST_RELEASE_OF = {
   volumes: '256a944',
   bucket: '78f6dde',
   modes: '3b61ee4',
   tenants: 'ab5f151',
+  consent: '7254da1',
 } as const;
 const STDIO = ['ignore', 2, 2] as const;
 

@@ -91,6 +91,7 @@ export function decide(facts: Facts, settings: DesiredSettings): Decision {
     ...sessions.messages,
     ...idleLockWarnings(facts),
     ...warningsFor(state, facts),
+    ...facts.drift.sentences,
     ...failingAgentMessages(facts),
     lagMessage(facts),
   ].filter((sentence) => !message.includes(sentence));

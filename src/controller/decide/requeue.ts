@@ -35,13 +35,14 @@ export function requeueOf(facts: Facts, decided: Decided, sessions?: SessionDefe
 }
 
 const awaitsChange = (
-  { tables, pooler, observed, staying, at }: Facts,
+  { tables, pooler, drift, observed, staying, at }: Facts,
   { state, transitional, agentProgress }: Decided,
 ): boolean =>
   transitional ||
   agentProgress !== undefined ||
   tables.isUndecided ||
   pooler.isSettling ||
+  drift.isUnfinished ||
   awaitsJobs(observed) ||
   // In the state Errant, requeue while a member is restarting, so that it is rejoined. Marking the state as
   // `transitional` would requeue too, but would delay the Warning Event about the errant member.

@@ -295,7 +295,7 @@ const writeConnectionSecrets: Step = ({ observed: { mysql, children, bindings },
         },
       ];
     }
-    const isTaken = users.areSet && !(fieldOf('users', user) in users.refused);
+    const isTaken = users.areSet && !(fieldOf('users', user) in users.refusedByServer);
     const due = isTaken ? wanted : withPoolerKeys(mysql, children, live);
     const change = due && objectChangeFor(mysql, 'Secret', due, live);
     return change ? [change] : [];

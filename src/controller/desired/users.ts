@@ -84,6 +84,11 @@ export function requestedUsers(
       digest,
       keyId: digestOf('key'),
       givenOnCopy,
+      passwordDigests: Object.fromEntries(
+        wantedUsers.flatMap(({ name, password }) =>
+          password ? [[name, digestOf(['password', password]).slice(0, 12)]] : [],
+        ),
+      ),
     },
     refused,
   };

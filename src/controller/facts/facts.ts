@@ -29,6 +29,7 @@ import {
   unloggedWriteFactsOf,
 } from '../features/unlogged/facts.ts';
 import type { Observed } from '../observe/observed.ts';
+import { type AccountDrift, accountDriftOf } from './account-drift.ts';
 import { requestsOf, withOpenRequests, withRequestsMarkedDone } from './annotation-requests.ts';
 import { type BootstrapPlan, bootstrapPlanOf } from './bootstrap-plan.ts';
 import { certificateExpiryStatus } from './certificate-expiry.ts';
@@ -142,6 +143,8 @@ export interface Facts {
    * missing.
    */
   readonly users: UserSyncState | undefined;
+  /** How the primary's accounts differ from `spec.users`. */
+  readonly drift: AccountDrift;
   readonly pooler: Pooler;
   readonly mayHavePolicies: boolean;
   /**
@@ -227,6 +230,7 @@ function factsWith(live: Observed, requests: Requests): Facts {
   const readOnly = spec.readOnly === true || (follow !== undefined && !follow.isPromoted);
   const written = knownWrittenGtids(observed, members, group && groupTransactions);
   const archive = archiveOf(observed, written, primary?.agent?.failure !== undefined);
+  const drift = accountDriftOf(observed, primary, online);
   return {
     observed,
     at: observed.at,
@@ -286,7 +290,8 @@ function factsWith(live: Observed, requests: Requests): Facts {
       readOnly,
       mayDiffer: unlogged.isSuspected,
     }),
-    users: userSyncStateOf(observed, primary, online),
+    users: userSyncStateOf(observed, primary, online, drift),
+    drift,
     initSql: initSqlOf(observed, primary, readOnly),
     follow,
     readOnly,

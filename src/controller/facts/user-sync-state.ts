@@ -1,11 +1,12 @@
 /** Determines how far `spec.databases` and `spec.users` have been applied on the primary. */
 
+import { connectionSecretName } from '../../api/object-names-labels-and-ports.ts';
+import { textIn } from '../../api/secret-keys-and-values.ts';
 import { fieldOf } from '../../api/spec-users.ts';
 import type { RefusedEntries, WantedUser, WantedUsers } from '../../mysql/members-interface.ts';
-import { secretHasValues, suppliedPasswordEntries } from '../desired/credentials-secret.ts';
-import { isLeftOver, isOurs } from '../desired/owner-references.ts';
-import { requestedUsers } from '../desired/users.ts';
+import { usersRequestOf } from '../desired/users-request.ts';
 import type { Observed } from '../observe/observed.ts';
+import type { AccountDrift } from './account-drift.ts';
 import { type UserLocks, userLocksOf } from './locks-blocking-user-changes.ts';
 import type { MemberView } from './member-view.ts';
 
@@ -15,6 +16,8 @@ export interface UserSyncState extends Pick<UserLocks, 'isDue' | 'isPostponed'> 
   readonly areSet: boolean;
   /** For each spec field that is not applied, the server's or the operator's reason. */
   readonly refused: RefusedEntries;
+  /** The server's own refusals. A user that has none here has its wanted password, if `areSet` is true. */
+  readonly refusedByServer: RefusedEntries;
 }
 
 /**
@@ -26,7 +29,7 @@ export const acceptedUsers = (
   hasPrimary: boolean,
 ): readonly WantedUser[] =>
   users && (users.areSet || !hasPrimary)
-    ? users.wanted.users.filter((user) => !(fieldOf('users', user) in users.refused))
+    ? users.wanted.users.filter((user) => !(fieldOf('users', user) in users.refusedByServer))
     : [];
 
 /**
@@ -34,21 +37,13 @@ export const acceptedUsers = (
  * missing.
  */
 export function userSyncStateOf(
-  { mysql, children, bindings, passwords = {}, at }: Observed,
+  observed: Observed,
   primary: MemberView | undefined,
   online: readonly MemberView[],
+  drift: AccountDrift,
 ): UserSyncState | undefined {
-  const { users = [], databases = [] } = mysql.spec;
-  if (
-    users.length + databases.length === 0 ||
-    !secretHasValues(children.secret, suppliedPasswordEntries(passwords))
-  )
-    return undefined;
-  const isTaken = (name: string) => {
-    const live = bindings[name];
-    return live !== undefined && !isOurs(mysql, live) && !isLeftOver(mysql, live);
-  };
-  const request = requestedUsers(mysql, children.secret, isTaken);
+  const { passwords = {}, at } = observed;
+  const request = usersRequestOf(observed);
   if (!request) return undefined;
   const set = primary?.report?.users;
   const areSet = set?.digest === request.wanted.digest;
@@ -56,11 +51,37 @@ export function userSyncStateOf(
     fault ? [[fieldOf('users', { name }), fault]] : [],
   );
   const { isDue, isPostponed, locked, waits } = userLocksOf(request.wanted, primary, online, at);
+  const refusedByServer = areSet ? set.refused : {};
   return {
-    wanted: { ...request.wanted, ...(locked.length > 0 && { locked }) },
+    wanted: {
+      ...request.wanted,
+      ...passwordsInUse(request.wanted, observed, drift),
+      ...(locked.length > 0 && { locked }),
+    },
     areSet,
-    isDue,
+    isDue: isDue || drift.isRepairDue,
     isPostponed,
-    refused: { ...Object.fromEntries(faults), ...request.refused, ...(areSet ? set.refused : {}), ...waits },
+    refused: { ...Object.fromEntries(faults), ...request.refused, ...refusedByServer, ...waits },
+    refusedByServer,
   };
+}
+
+/** Returns what `setUsers` needs to know about the passwords in the connection Secrets. */
+function passwordsInUse(
+  { users }: WantedUsers,
+  { mysql, bindings }: Observed,
+  { status }: AccountDrift,
+): Pick<WantedUsers, 'published' | 'withheld'> {
+  const rotated = users.flatMap(({ name, password }) => {
+    const published = textIn(bindings[connectionSecretName(mysql.metadata.name, name)], 'password');
+    return published && published !== password ? [[name, published] as const] : [];
+  });
+  const published = Object.fromEntries(rotated);
+  const withheld = (status?.findings ?? [])
+    .filter(
+      ({ user, cause }) =>
+        (cause === 'Dropped' || cause === 'PasswordChanged') && !Object.hasOwn(published, user),
+    )
+    .map(({ user }) => user);
+  return { published, withheld };
 }

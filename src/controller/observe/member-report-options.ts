@@ -9,5 +9,6 @@ export function reportOptionsFor({ spec }: Mysql): ReportOptions {
   return {
     withPoolerSetup: !!spec.pooler,
     expectedDatabases: [...granted.difference(declared)],
+    declaredUsers: spec.users?.map(({ name }) => name) ?? [],
   };
 }

@@ -38,6 +38,7 @@ import type { Observed, Operator } from './observed.ts';
 import { readOwnedObjects } from './owned-objects.ts';
 import { wasSteady } from './partial-member-reports.ts';
 import { readPasswords } from './read-password-secrets.ts';
+import { reviewIfChanged } from './review-accounts.ts';
 import { warningsOf } from './warning-events.ts';
 
 export interface Sources extends JobSources, PoolerSources {
@@ -91,9 +92,10 @@ export async function observe(
     // A cached certificate needs no renewal, because it was checked when it was read.
     cached ? undefined : newPair(mysql, children.tls, givenTls, sources),
   ]);
-  const [doorbells, poolers] = await Promise.all([
+  const [doorbells, poolers, accounts] = await Promise.all([
     readDoorbells({ pods: allPods, sleepRecord, reports }, sources.doorbell, signal),
     testPoolerPodLogins(poolerPods, { mysql, reports, access, sleepRecord }, sources, signal),
+    reviewIfChanged({ mysql, children, bindings, passwords, pods, reports, access }, members, signal),
   ]);
   return {
     mysql,
@@ -106,6 +108,7 @@ export async function observe(
     givenTls,
     pair,
     reports,
+    accounts,
     mayBeIsolated: await mayBeBlockedByNetworkPolicy({ mysql, pods, reports }, cluster, signal),
     access,
     warnings,

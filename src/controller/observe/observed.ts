@@ -7,7 +7,7 @@ import type { Mysql } from '../../api/mysql.ts';
 import type { SleepRecord } from '../../api/sleep-state-annotation.ts';
 import type { GivenPassword } from '../../api/spec-users.ts';
 import type { Live } from '../../kubernetes/client-interface.ts';
-import type { Access, MemberReport } from '../../mysql/members-interface.ts';
+import type { Access, AccountsReview, MemberReport } from '../../mysql/members-interface.ts';
 import type { PodDefaults } from '../desired/operator-settings-types.ts';
 import type { LiveOwnedObjects } from '../desired/owned-objects-table.ts';
 import type { TlsKeyPair } from '../desired/validate-tls-key-pair.ts';
@@ -16,6 +16,14 @@ import type { SeenDoorbell } from '../features/sleep/observe-doorbells.ts';
 import type { Jobs, SeenBackup } from './jobs.ts';
 
 /** Describes the running reconciler process. */
+/**
+ * The comparison of the primary's accounts with spec.users, or why it has failed. `checksum` covers the
+ * accounts and the wanted users that were compared.
+ */
+export type ReviewedAccounts =
+  | (AccountsReview & { readonly checksum: string })
+  | { readonly failure: string };
+
 export interface Operator {
   readonly startedAt: Date;
   /** The digest of the agent's code in this process's image (src/runtime/agent-build-digest.ts). */
@@ -49,6 +57,8 @@ export interface Observed {
   readonly pair: TlsKeyPair | undefined;
   /** The member report of each pod that has an address, in the order of `pods`. */
   readonly reports: readonly MemberReport[];
+  /** The comparison of the primary's accounts with spec.users, if the one in the status is outdated. */
+  readonly accounts?: ReviewedAccounts | undefined;
   /** True if no member has replied, and a NetworkPolicy restricts ingress to their pods. */
   readonly mayBeIsolated?: boolean;
   /**

@@ -13,6 +13,7 @@ import { isDiskBlocker } from '../../mysql/agent-protocol/write-blocker-reasons.
 import type { Decision } from '../decide/decision.ts';
 import { describeWriteBlockers } from '../decide/message-parts.ts';
 import { unknownAvailability } from '../decide/unreachable-member-messages.ts';
+import { isDriftReason } from '../facts/account-drift.ts';
 import type { Facts } from '../facts/facts.ts';
 import { sentence } from '../facts/format-sentence.ts';
 import { countsAsUnavailable, hasBlockedPrimary } from '../facts/outage-duration.ts';
@@ -76,12 +77,15 @@ function readyMessage({ observed }: Facts, { message }: Decision, refused: strin
 
 /**
  * Returns the Degraded condition. Replica lag makes it True even in an otherwise healthy state, such as a
- * follower's.
+ * follower's. So does an account's drift, but only with a primary: members that start after sleep or
+ * hibernation must not count as being in an outage (facts/outage-duration.ts).
  */
 function degradation(facts: Facts, { state, message }: Decision, isBroken: boolean): Draft {
   if (isBroken) return ['Degraded', true, state, message];
   const lag = lagMessage(facts);
-  return lag ? ['Degraded', true, 'ReplicaLagging', lag] : ['Degraded', false, 'AsExpected', ''];
+  if (lag) return ['Degraded', true, 'ReplicaLagging', lag];
+  const drift = facts.primary && facts.drift.degraded;
+  return drift ? ['Degraded', true, drift.reason, drift.message] : ['Degraded', false, 'AsExpected', ''];
 }
 
 function progress({ state, transitional, agentProgress }: Decision): Draft {
@@ -179,15 +183,16 @@ const missesMembers = (facts: Facts): boolean =>
 
 /**
  * Completes a condition. Its lastTransitionTime normally changes only with its status, or every reconcile
- * would cause a write. There are two exceptions, because outage timers count from that time. It is reset when
- * a group whose primary was already blocked is lost, and it is kept when one outage alternates between
- * Unknown and False.
+ * would cause a write. There are exceptions, because timers count from that time. It is reset when a group
+ * whose primary was already blocked is lost, and when other trouble follows an account's drift. It is kept
+ * when one outage alternates between Unknown and False.
  */
 function toCondition([type, holds, reason, message]: Draft, facts: Facts): Condition {
   const { observed } = facts;
   const status = holds === undefined ? 'Unknown' : holds ? 'True' : 'False';
   const before = conditionOf(observed.mysql.status, type);
   const isGroupLost = hasBlockedPrimary(before?.reason) && !hasBlockedPrimary(reason);
+  const followsDrift = isDriftReason(before?.reason) && !isDriftReason(reason);
   const wasUnavailable = type === 'Available' && countsAsUnavailable(before) && !mayHaveServedUnseen(facts);
   const isUnavailable = type === 'Available' && countsAsUnavailable({ status, reason });
   const isSame = wasUnavailable === isUnavailable && (isUnavailable || before?.status === status);
@@ -197,6 +202,7 @@ function toCondition([type, holds, reason, message]: Draft, facts: Facts): Condi
     reason,
     message,
     observedGeneration: observed.mysql.metadata.generation,
-    lastTransitionTime: before && isSame && !isGroupLost ? before.lastTransitionTime : timestamp(observed.at),
+    lastTransitionTime:
+      before && isSame && !isGroupLost && !followsDrift ? before.lastTransitionTime : timestamp(observed.at),
   };
 }

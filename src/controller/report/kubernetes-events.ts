@@ -1,10 +1,12 @@
 /** Derives the Kubernetes Events of a reconcile, by comparing the new status with the stored one. */
 
+import { isDeepStrictEqual } from 'node:util';
 import { remarksAfterPromotion } from '../../api/follower-promotion.ts';
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { conditionOf, isPromoted } from '../../api/mysql.ts';
 import { TRAITS } from '../../api/state-traits.ts';
 import type { EventToRecord } from '../../kubernetes/client-interface.ts';
+import type { AccountFinding } from '../../mysql/members-interface.ts';
 import type { Decision } from '../decide/decision.ts';
 import type { Facts } from '../facts/facts.ts';
 import { hasBlockedPrimary } from '../facts/outage-duration.ts';
@@ -92,6 +94,19 @@ function warningEvents(facts: Facts, status: MysqlStatus): EventToRecord[] {
   const refused = refusedIn(status);
   if (refused && refused !== refusedIn(mysql.status)) {
     all.push({ regarding: mysql, type: 'Warning', reason: 'Refused', action: 'Apply', note: refused });
+  }
+  const { degraded: drift } = facts.drift;
+  const known = mysql.status?.accounts?.findings ?? [];
+  const isNew = (finding: AccountFinding) =>
+    finding.cause !== 'TableMissing' && !known.some((one) => isDeepStrictEqual(one, finding));
+  if (drift && status.accounts?.findings?.some(isNew)) {
+    all.push({
+      regarding: mysql,
+      type: 'Warning',
+      reason: drift.reason,
+      action: 'Reconcile',
+      note: drift.message,
+    });
   }
   const { warning } = status.tls ?? {};
   if (warning && warning !== mysql.status?.tls?.warning) {

@@ -21,8 +21,16 @@ const conditionsResync: ResyncFragment = ({ status }) => ({
   ],
 });
 
+/** A comparison of the accounts that has failed, or a repair that waits, needs a primary to go on. */
+const accountsResync: ResyncFragment = ({ status: { accounts, primary } }) => ({
+  deadlines: [
+    accounts && !accounts.checked && primary !== undefined && { reason: 'its accounts are not checked' },
+  ],
+});
+
 const FRAGMENTS: readonly ResyncFragment[] = [
   conditionsResync,
+  accountsResync,
   sleepResync,
   poolerResync,
   membersResync,

@@ -62,7 +62,7 @@ const operationsStatus: StatusFragment = (facts, decision) => ({
 });
 
 /** The fields about databases, users and tenants. */
-const databasesStatus: StatusFragment = ({ name, observed, initSql, sharing }) => {
+const databasesStatus: StatusFragment = ({ name, observed, initSql, sharing, drift }) => {
   const [firstUser] = presentUsers(observed.mysql);
   const dropRequests = dropRequestsOf(observed.mysql);
   return {
@@ -70,6 +70,7 @@ const databasesStatus: StatusFragment = ({ name, observed, initSql, sharing }) =
     drops: ensureAbsentRequestIds(observed.mysql),
     dropRequests: dropRequests.length > 0 ? dropRequests : undefined,
     sharing,
+    accounts: drift.status,
     ...initSqlStatus(initSql),
   };
 };

@@ -172,7 +172,8 @@ async function applyTenants(
   };
   const { outcomeOf, progress, hasWritten, failure, waiting, watchesLogins } = await applyOnServer(
     decided,
-    wanted,
+    // This list stays out of the digest, because it changes with the statuses that follow from it.
+    { ...wanted, unanswered: admitted.filter(isUnanswered).map(({ metadata }) => metadata.uid) },
     digest !== before?.applied || tenants.some(awaitsOutcome),
     ports.tenants,
     signal,
@@ -212,6 +213,10 @@ async function applyTenants(
     failures: failure ? [toRetry(failure)] : woken.failures,
   };
 }
+
+/** True if the MysqlDatabase is new, edited or admitted again since its status was written. */
+const isUnanswered = (object: MysqlDatabase): boolean =>
+  (currentReadyCondition(object)?.reason ?? 'NotShared') === 'NotShared';
 
 /**
  * True if a MysqlDatabase lacks a password Secret in its first 30 s. An external secret store takes some

@@ -7,7 +7,7 @@
  */
 
 import { OPERATOR_USER } from '../../api/operator-account-names.ts';
-import type { SetUsersResult, WantedUsers } from '../members-interface.ts';
+import type { Grant, SetUsersResult, WantedUsers } from '../members-interface.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 import { jsonIn } from '../sql/queryable.ts';
 
@@ -21,6 +21,14 @@ export function parseAppliedUsersRecord(json: string | null | undefined): SetUse
   return stored?.dropsDigest ? { ...stored, digest: `${stored.digest} ${stored.dropsDigest}` } : stored;
 }
 
+export async function readAppliedUsers({
+  server,
+  dialect,
+}: MemberSession): Promise<SetUsersResult | undefined> {
+  const [row] = dialect.users ? await server.rows(dialect.users) : [];
+  return parseAppliedUsersRecord(row?.users);
+}
+
 /**
  * Returns the CHARACTER SET and COLLATE clauses that were last applied to each entry of spec.databases. They
  * have their own key in the attribute of the operator's account, so that member reports need not carry them.
@@ -30,4 +38,41 @@ export async function readAppliedOptions({ server }: MemberSession): Promise<Map
     `SELECT ATTRIBUTE->'$.databaseOptions' FROM information_schema.USER_ATTRIBUTES WHERE USER = '${OPERATOR_USER}' AND HOST = '%'`,
   );
   return new Map(jsonIn<[string, string][]>(stored));
+}
+
+/** What was last applied to the account of one user of spec.users. */
+export interface AppliedUser {
+  readonly name: string;
+  /** The keyed digest of the password that was set. Undefined if the server has refused each one so far. */
+  readonly password?: string | undefined;
+  /** A digest of the declared grants. Undefined until an update of the account has finished. */
+  readonly grants?: string | undefined;
+  readonly limit?: number | undefined;
+  /** The declared privileges that are not granted yet, because of a missing table, a lock or a refusal. */
+  readonly pending?: readonly Grant[];
+}
+
+/**
+ * The record from which the operator tells an edit of the spec from an administrator's SQL. It is kept in the
+ * attribute of the operator's account, because a user could forge its own attribute to get access back.
+ */
+export interface AppliedAccounts {
+  /** The digest of the users at the time of writing. The record is outdated if the stored one differs. */
+  readonly digest: string;
+  /** The checksum of the accounts before the last `setUsers`. Another attempt needs a different one. */
+  readonly tried: string;
+  readonly users: readonly AppliedUser[];
+}
+
+/**
+ * Returns the record of the applied accounts, or undefined if there is no current one.
+ *
+ * Legacy (data of b9a49cb): That release neither writes nor updates this record, so it is missing after an
+ * upgrade, and outdated after a rollback during which the spec was edited.
+ */
+export async function readAppliedAccounts({ server }: MemberSession): Promise<AppliedAccounts | undefined> {
+  const stored = await server.value(
+    `SELECT ATTRIBUTE->'$.accounts' FROM information_schema.USER_ATTRIBUTES WHERE USER = '${OPERATOR_USER}' AND HOST = '%' AND ATTRIBUTE->'$.accounts.digest' = ATTRIBUTE->'$.users.digest'`,
+  );
+  return jsonIn<AppliedAccounts>(stored);
 }

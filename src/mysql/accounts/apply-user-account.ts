@@ -3,12 +3,16 @@
  * the operator has applied. So the operator revokes only the privileges that it has granted itself, and can
  * resume an interrupted update.
  */
-import type { Grant, WantedUser, WantedUsers } from '../members-interface.ts';
+import type { Grant, WantedUsers } from '../members-interface.ts';
+import { serverError } from '../sql/classify-errors.ts';
 import type { MemberSession } from '../sql/member-session.ts';
-import { jsonIn } from '../sql/queryable.ts';
 import { quoteText } from '../sql/quote.ts';
+import { type AccountStep, accountOf, runStep } from './account-statements.ts';
+import type { DeclaredAccount } from './declared-accounts.ts';
 import { readCrossDatabaseReferences } from './definer-cross-database-references.ts';
-import { type Grantee, setConnectionLimit, setGrants, unionOfGrants } from './grants.ts';
+import { diffAccount, NO_RECORDED_GRANTS } from './diff-account.ts';
+import { spell } from './diff-grants.ts';
+import { filterGrants, grantsWithout, includedIn } from './privileges.ts';
 import { setPassword } from './set-password.ts';
 import {
   describeObjects,
@@ -20,64 +24,13 @@ import {
 /** Tries a login, and returns true if the server accepts the password. */
 export type PasswordCheck = (user: string, password: string) => Promise<boolean>;
 
-/**
- * The operator's record of what it has applied to an account, stored under `given` in the account's
- * attribute.
- */
-interface AppliedRecord {
-  /**
-   * A digest of the user's desired password, grants and connection limit. It is set only once all of them
-   * have been applied.
-   */
-  readonly digest?: string | undefined;
-  readonly grants: readonly Grant[];
-  /** True if the operator set the account's connection limit, and so may remove it. */
-  readonly limited?: true;
-  /** True if the operator locked the account, and so may unlock it. */
-  readonly locked?: true;
-  /**
-   * Identifies the Mysql that set the account's password (`WantedUsers.keyId`). It names another Mysql if the
-   * account came with restored or replicated data.
-   */
-  readonly keyId?: string;
-}
-
 export const RETRY_ADVICE = 'To ask again, remove the entry, wait for the status to change, and add it again';
 
-export async function accountsOf(
-  { server }: MemberSession,
-  users: readonly WantedUser[],
-): Promise<ReadonlyMap<string, AppliedRecord>> {
-  const found = await server.rows(
-    "SELECT USER AS name, ATTRIBUTE->'$.given' AS given FROM information_schema.USER_ATTRIBUTES" +
-      ` WHERE HOST = '%' AND USER IN (${['', ...users.map(({ name }) => name)].map(quoteText)})`,
-  );
-  return new Map(
-    found.map(({ name, given }) => {
-      const { grants, ...rest } = jsonIn<Partial<AppliedRecord>>(given) ?? {};
-      return [String(name), { ...rest, grants: Array.isArray(grants) ? grants.filter(isGrant) : [] }];
-    }),
-  );
-}
-
-/**
- * Validates a grant from an account's attribute. The attribute is untrusted, because a user can set it
- * together with its password, and the privilege names go into a REVOKE unquoted.
- */
-const isGrant = (grant: Partial<Grant> | null): boolean =>
-  typeof grant?.on === 'string' &&
-  Array.isArray(grant.privileges) &&
-  grant.privileges.every((one) => typeof one === 'string' && /^[A-Z_ ]+$/.test(one));
-
-interface DeclaredAccount extends Grantee {
-  /** What the operator has applied to the account, or undefined if the account does not exist. */
-  readonly given: AppliedRecord | undefined;
-  readonly admits: PasswordCheck;
-}
-
-async function lock({ session: { server }, name }: Grantee): Promise<void> {
-  await server.query(
-    `ALTER USER ${name}@'%' ACCOUNT LOCK ATTRIBUTE '{"given": {"digest": null, "locked": true}}'`,
+/** Locks the account. A lock that it has already is not recorded as ours, so that it is never lifted. */
+async function lock(session: MemberSession, { user, live }: DeclaredAccount): Promise<void> {
+  const given = { digest: null, ...(!live?.isLocked && { locked: true }) };
+  await session.server.query(
+    `ALTER USER ${accountOf(user.name)} ACCOUNT LOCK ATTRIBUTE ${quoteText(JSON.stringify({ given }))}`,
   );
 }
 
@@ -86,8 +39,8 @@ async function lock({ session: { server }, name }: Grantee): Promise<void> {
  * this is done even for an old request, because restored or standby data may still have an account that was
  * dropped on the original Mysql.
  */
-export async function lockIfDeclared(account: DeclaredAccount): Promise<undefined> {
-  if (account.given?.digest !== undefined) await lock(account);
+export async function lockIfDeclared(session: MemberSession, account: DeclaredAccount): Promise<undefined> {
+  if (account.given?.digest !== undefined) await lock(session, account);
 }
 
 /**
@@ -95,77 +48,123 @@ export async function lockIfDeclared(account: DeclaredAccount): Promise<undefine
  * and the reason is returned.
  */
 export async function dropUser(
+  session: MemberSession,
   account: DeclaredAccount,
   defined: readonly StoredObjects[],
 ): Promise<string | undefined> {
   if (!account.given || defined.length === 0)
-    return void (await account.session.server.query(`DROP USER IF EXISTS ${account.name}@'%'`));
-  await lock(account);
+    return void (await session.server.query(`DROP USER IF EXISTS ${accountOf(account.user.name)}`));
+  await lock(session, account);
   return `it is locked but not dropped, as it is the definer of ${describeObjects(defined)}: ${REDEFINE_ADVICE}`;
 }
 
 /**
- * Finds the grants that the spec has removed, but that the triggers, views, routines or events defined by
- * this user may still need. If there are any, returns the user with these grants as `kept`, and a message for
- * the status. The user's digest is then cleared, so that the next `setUsers` does not skip the user as up to
- * date.
+ * Finds the privileges that the spec has removed, but that the triggers, views, routines or events defined by
+ * this user may still need. If there are any, returns them with a message for the status.
  */
 export async function keepDefinerGrants(
-  user: WantedUser,
-  { session, given }: DeclaredAccount,
+  session: MemberSession,
+  { user, given }: DeclaredAccount,
   own: readonly StoredObjects[],
-): Promise<{ readonly allowed: AllowedUser; readonly why?: string }> {
-  const change = { defined: own, before: given?.grants ?? [], after: user.grants };
+): Promise<{ readonly kept: readonly Grant[]; readonly why?: string }> {
+  const before = given?.grants ?? [];
+  const change = { defined: own, before, after: user.grants };
   const defined = [...own, ...(await readCrossDatabaseReferences(session.server, [change]))];
-  const kept =
-    given?.grants.filter((grant) => objectsAtRiskFromGrantChange(defined, [grant], user.grants).length > 0) ??
-    [];
-  if (kept.length === 0) return { allowed: user };
+  const kept = before.filter(
+    (grant) => objectsAtRiskFromGrantChange(defined, [grant], user.grants).length > 0,
+  );
+  if (kept.length === 0) return { kept };
   return {
-    allowed: { ...user, digest: '', kept },
+    kept: grantsWithout(kept, user.grants),
     why: `it keeps its privileges, as it is the definer of ${describeObjects(objectsAtRiskFromGrantChange(defined, kept, user.grants))}: ${REDEFINE_ADVICE}. ${RETRY_ADVICE}`,
   };
 }
 
-/**
- * A wanted user, plus the `kept` grants that must not be revoked. These are never granted either, because
- * they come from the account's attribute, which the user can forge.
- */
-type AllowedUser = WantedUser & { readonly kept?: readonly Grant[] };
-
-export async function applyUserAccount(
-  { name: user, password = '', grants, kept = [], maxConnections, digest }: AllowedUser,
-  account: DeclaredAccount,
-  { keyId, givenOnCopy = [] }: WantedUsers,
+/** Creates the account with the user's password, or changes the password of an existing account. */
+export async function applyPassword(
+  session: MemberSession,
+  { user: { name: user, password = '' }, live, given }: DeclaredAccount,
+  { keyId, givenOnCopy = [], published }: WantedUsers,
+  admits: PasswordCheck,
 ): Promise<undefined> {
-  const { session, given, admits } = account;
-  const { server } = session;
-  const retainsOld = !givenOnCopy.includes(user) || (given?.keyId ?? keyId) === keyId;
-  if (given) await setPassword(session, { user, password, retainsOld, admits: () => admits(user, password) });
-  else
-    await server.query(`CREATE USER IF NOT EXISTS ${account.name}@'%' IDENTIFIED BY ${quoteText(password)}`);
-  if (given?.locked) await server.query(`ALTER USER ${account.name}@'%' ACCOUNT UNLOCK`);
-  const before = given?.grants ?? [];
+  if (!live)
+    return void (await session.server.query(
+      `CREATE USER IF NOT EXISTS ${accountOf(user)} IDENTIFIED BY ${quoteText(password)}`,
+    ));
+  await setPassword(session, live, {
+    user,
+    password,
+    retainsOld: !givenOnCopy.includes(user) || (given?.keyId ?? keyId) === keyId,
+    published: published?.[user],
+    admits: () => admits(user, password),
+  });
+}
+
+/** MySQL's error number for a missing table (ER_NO_SUCH_TABLE). */
+const NO_SUCH_TABLE = 1146;
+
+export interface GrantsOutcome {
+  /** The due privileges that are not granted yet. */
+  readonly pending: readonly Grant[];
+  /** The server's errors for the statements that failed. The other statements were still run. */
+  readonly errors: readonly unknown[];
+}
+
+/**
+ * Applies the account's grants, limit and lock. `kept` are recorded privileges that must not be revoked. They
+ * are never granted either, because they come from the account's attribute, which the user can forge.
+ */
+export async function applyGrants(
+  session: MemberSession,
+  { user, live, given, due, spelling, missingTables }: DeclaredAccount,
+  kept: readonly Grant[],
+  { hasPassword, keyId }: { readonly hasPassword: boolean; readonly keyId: string | undefined },
+): Promise<GrantsOutcome> {
+  const { steps, isSettled, waiting, during, after } = diffAccount(
+    { wanted: { ...user, kept }, due, recorded: given ?? NO_RECORDED_GRANTS, live, missingTables },
+    spelling,
+  );
+  const digest = hasPassword && kept.length + waiting.length === 0 ? user.digest : '';
+  const isRecorded = given?.digest === digest && (digest !== '' || !due.password);
+  if (isSettled && isRecorded && grantsWithout(after.grants, [...given.grants, ...waiting]).length === 0)
+    return { pending: waiting, errors: [] };
+
+  const record = (fields: object) => mergeAttribute(session, quoteText(user.name), { given: fields });
   // Record the grants before granting them, so that they are still known as the operator's after a crash. The
   // digest stays cleared until the update is complete.
-  await mergeAttribute(session, account.name, {
-    given: { digest: null, grants: unionOfGrants(before, grants), ...(maxConnections && { limited: true }) },
+  if (steps.length > 0)
+    await record({ digest: null, ...during, ...(user.maxConnections && { limited: true }) });
+  const failed = await runSteps(session, user.name, steps);
+  const isUngranted = includedIn(failed.flatMap(({ step }) => (step.do === 'grant' ? step.grant : [])));
+  const pending = [
+    ...waiting,
+    ...filterGrants(user.grants, (level, one) => isUngranted(spell(level, spelling), one)),
+  ];
+  const { grants, copied } = failed.some(({ step }) => step.do === 'revoke') ? during : after;
+  await record({
+    digest: failed.length > 0 ? '' : digest,
+    grants: grantsWithout(grants, pending),
+    copied,
+    locked: null,
+    limited: user.maxConnections ? true : null,
+    ...(hasPassword && { keyId }),
   });
-  if (maxConnections || given?.limited) await setConnectionLimit(account, maxConnections);
-  await setGrants(
-    account,
-    grants,
-    before.filter((grant) => !kept.includes(grant)),
-  );
-  await mergeAttribute(session, account.name, {
-    given: {
-      digest,
-      keyId,
-      locked: null,
-      grants: unionOfGrants(kept, grants),
-      ...(given?.limited && !maxConnections && { limited: null }),
-    },
-  });
+  // A table that was dropped a moment ago is awaited like any other missing one.
+  return {
+    pending,
+    errors: failed.map(({ error }) => error).filter((error) => serverError(error) !== NO_SUCH_TABLE),
+  };
+}
+
+/** Runs the steps. Returns the grants and revokes that the server has refused. It throws other errors. */
+async function runSteps({ server }: MemberSession, user: string, steps: readonly AccountStep[]) {
+  const failed: { readonly step: AccountStep; readonly error: unknown }[] = [];
+  for (const step of steps)
+    await runStep(server, user, step).catch((error: unknown) => {
+      if (!('grant' in step) || serverError(error) === undefined) throw error;
+      failed.push({ step, error });
+    });
+  return failed;
 }
 
 /** Merges these keys into an account's JSON attribute. `name` is the user name as a quoted SQL string. */

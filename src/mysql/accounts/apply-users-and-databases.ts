@@ -7,10 +7,16 @@ import type { WantedDatabase, WantedUsers } from '../members-interface.ts';
 import { isLockTimeout, serverError } from '../sql/classify-errors.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 import { quoteText } from '../sql/quote.ts';
-import { parseAppliedUsersRecord, readAppliedOptions, storedDigests } from './applied-users-record.ts';
+import { readAccountsChecksum } from './accounts-checksum.ts';
 import {
-  accountsOf,
-  applyUserAccount,
+  type AppliedUser,
+  readAppliedOptions,
+  readAppliedUsers,
+  storedDigests,
+} from './applied-users-record.ts';
+import {
+  applyGrants,
+  applyPassword,
   dropUser,
   keepDefinerGrants,
   lockIfDeclared,
@@ -19,8 +25,8 @@ import {
   RETRY_ADVICE,
 } from './apply-user-account.ts';
 import { alterIfDifferent, charsetClausesOf, createIfMissing, DatabaseLocked } from './database-ddl.ts';
+import { type DeclaredAccount, grantsDigestOf, readDeclaredAccounts } from './declared-accounts.ts';
 import { DatabaseDrops } from './drop-ensure-absent-databases.ts';
-import { schemaPattern } from './grants.ts';
 import { guardOfTenants, type TenantNameGuard } from './prevent-takeover-of-tenant-names.ts';
 import { definedBy, readStoredObjects } from './stored-objects-and-definers.ts';
 
@@ -49,8 +55,7 @@ export async function setUsers(
     );
   }
   const refused: Record<string, string> = {};
-  const [last] = await server.rows(dialect.users);
-  const before = parseAppliedUsersRecord(last?.users);
+  const before = await readAppliedUsers(session);
   const digests = storedDigests(wanted);
   const guard = await guardOfTenants(session, wanted);
   const record = (users: object, more = {}) =>
@@ -100,14 +105,51 @@ export async function setUsers(
   };
   for (const database of wanted.databases)
     await setDatabase(database).catch(postponing(fieldOf('databases', database), DATABASE_IN_USE));
-  const accounts = await accountsOf(session, wanted.users);
-  const grantSchema = await schemaPattern(session);
+  const tried = await readAccountsChecksum(
+    server,
+    wanted.users.map(({ name }) => name),
+  );
+  const { accounts } = await readDeclaredAccounts(session, wanted);
   const stored = await readStoredObjects(session);
-  for (const user of wanted.users) {
-    const { name, password, digest } = user;
-    const given = accounts.get(name);
-    const account = { session, name: quoteText(name), given, admits, grantSchema };
-    const defined = definedBy(name, stored);
+  /** Applies a present user, and returns what its account then has. */
+  const setUser = async (account: DeclaredAccount): Promise<AppliedUser | undefined> => {
+    const { user, live, applied, due } = account;
+    const { name } = user;
+    const field = fieldOf('users', user);
+    await set('user', name, async () =>
+      due.password ? applyPassword(session, account, wanted, admits) : undefined,
+    ).catch(postponing(field, TABLE_LOCKED));
+    const hasPassword = !(field in refused);
+    if (!hasPassword && !(applied && live)) return applied;
+    let result: AppliedUser = {
+      ...applied,
+      name,
+      ...(hasPassword && { password: wanted.passwordDigests?.[name] }),
+    };
+    // An account that an administrator has dropped returns only with a new password.
+    if (!live && !due.password) return result;
+    // Trouble with the grants has its own field, because the reconciler withholds the password of a refused
+    // user from its connection Secret.
+    const grantsField = `${field}.grants`;
+    const { kept, why } = await keepDefinerGrants(session, account, definedBy(name, stored));
+    const errors = await applyGrants(session, account, kept, { hasPassword, keyId: wanted.keyId }).then(
+      ({ pending, errors: failed }) => {
+        result = { ...result, grants: grantsDigestOf(user), limit: user.maxConnections, pending };
+        return failed;
+      },
+      (error: unknown) => [error],
+    );
+    const reasons = new Set(
+      [why ?? [], errors.filter((error) => !isLockTimeout(error)).map(asRefusal)].flat(),
+    );
+    if (reasons.size > 0) refused[grantsField] = [...reasons].join('; ');
+    if (errors.some(isLockTimeout)) postponing(grantsField, TABLE_LOCKED)(errors.find(isLockTimeout));
+    return result;
+  };
+  const users: (AppliedUser | undefined)[] = [];
+  for (const account of accounts) {
+    const { user, given } = account;
+    const { name, password } = user;
     // If a rollback has brought back an old request to drop a database, the request to drop its user is most
     // likely old too.
     const kept = wanted.drops?.[fieldOf('users', user)] && drops.keptAmong(given?.grants);
@@ -115,22 +157,14 @@ export async function setUsers(
       refused[fieldOf('users', user)] =
         `it stays as it is while the drop of its database ${kept} is refused. To keep it, remove ensure: absent`;
     } else if (password === undefined) {
-      await guard('user', name, false, () => lockIfDeclared(account));
+      await guard('user', name, false, () => lockIfDeclared(session, account));
       await drop(fieldOf('users', user), async (isFresh) => {
         const why = isFresh
-          ? await guarded('user', name, true, () => dropUser(account, defined))
+          ? await guarded('user', name, true, () => dropUser(session, account, definedBy(name, stored)))
           : given && OLD_REQUEST;
         return why && `${why}. ${RETRY_ADVICE}`;
       });
-    } else if (given?.digest !== digest) {
-      const { allowed, why } = await keepDefinerGrants(user, account, defined);
-      // Report the refusal under the field `.grants`. If it were reported for the whole user, the reconciler
-      // would not write a changed password to the user's connection Secret.
-      if (why) refused[`${fieldOf('users', user)}.grants`] = why;
-      await set('user', name, () => applyUserAccount(allowed, account, wanted)).catch(
-        postponing(fieldOf('users', user), TABLE_LOCKED),
-      );
-    }
+    } else users.push(await setUser(account));
   }
   await record(
     {
@@ -139,7 +173,10 @@ export async function setUsers(
       ...(before?.drops && { drops: removed(before.drops, wanted.drops) }),
       postponed: postponed.length > 0 ? { fields: postponed, at: Date.now() } : null,
     },
-    { databaseOptions: [...applied].filter(([name]) => wanted.databases.some((one) => one.name === name)) },
+    {
+      databaseOptions: [...applied].filter(([name]) => wanted.databases.some((one) => one.name === name)),
+      accounts: { digest: digests.digest, tried, users: users.filter((one) => one !== undefined) },
+    },
   );
 }
 

@@ -1,5 +1,6 @@
 /** Tests whether a user can log in to a member. */
 
+import { messageOf } from '../../util/error-message.ts';
 import { serverError } from '../sql/classify-errors.ts';
 import type { Target } from '../sql/connect.ts';
 import { withMemberSession } from '../sql/member-session.ts';
@@ -15,6 +16,17 @@ const LOCKED = 3118;
  */
 const AT_LIMIT: ReadonlySet<number> = new Set([1203, 1226]);
 const LOGIN_TIMEOUT_MS = 5_000;
+
+/** Thrown when the server refuses the test login of an account that has its wanted password. */
+export class LoginRefused extends Error {
+  override readonly name = 'LoginRefused';
+  readonly errno: number | undefined;
+
+  constructor(cause: unknown) {
+    super(messageOf(cause), { cause });
+    this.errno = serverError(cause);
+  }
+}
 
 /**
  * Logs in and selects the database, or throws. A user that is only at its connection limit counts as a

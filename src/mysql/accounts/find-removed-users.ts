@@ -6,8 +6,8 @@ import { fieldOf } from '../../api/spec-users.ts';
 import type { WantedUsers } from '../members-interface.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 import { quoteText } from '../sql/quote.ts';
-import { parseAppliedUsersRecord } from './applied-users-record.ts';
-import { accountsOf } from './apply-user-account.ts';
+import { readAppliedUsers } from './applied-users-record.ts';
+import { readDeclaredAccounts } from './declared-accounts.ts';
 import { DatabaseDrops } from './drop-ensure-absent-databases.ts';
 import { ownerKey, ownersByKey, readOwners } from './tenant-owners-table.ts';
 
@@ -26,14 +26,14 @@ export async function findRemovedUsers(session: MemberSession, wanted: WantedUse
   const { server, dialect } = session;
   const absent = wanted.users.filter(({ password }) => password === undefined);
   if (absent.length === 0 || !dialect.users) return [];
-  const [last] = await server.rows(dialect.users);
-  const handled = parseAppliedUsersRecord(last?.users)?.drops;
+  const handled = (await readAppliedUsers(session))?.drops;
   const isFresh = (field: string) =>
     Boolean(wanted.drops?.[field] && wanted.drops[field] !== handled?.[field]);
   const drops = new DatabaseDrops(session, wanted, async () => undefined);
   await drops.predictRefusals(isFresh);
   const owners = ownersByKey(await readOwners(session));
-  const records = await accountsOf(session, absent);
+  const declared = await readDeclaredAccounts(session, { ...wanted, users: absent });
+  const records = new Map(declared.accounts.map(({ user, given }) => [user.name, given]));
   const accounts = await server.rows(
     `SELECT User AS name, Host AS host, account_locked AS locked FROM mysql.user WHERE User IN (${absent.map(({ name }) => quoteText(name))})`,
   );

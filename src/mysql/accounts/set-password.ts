@@ -5,6 +5,7 @@
 import { serverError } from '../sql/classify-errors.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 import { quoteText } from '../sql/quote.ts';
+import type { AccountState } from './read-live-accounts.ts';
 import { matchesHash } from './verify-password-hash.ts';
 
 /** The errors of RETAIN CURRENT PASSWORD when the old password is empty or belongs to another plugin. */
@@ -17,6 +18,8 @@ interface Change {
    * True to keep the old password as the secondary one, for applications that have not read the new one yet.
    */
   readonly retainsOld: boolean;
+  /** The password in the user's connection Secret, if that is known to differ from the new one. */
+  readonly published?: string | undefined;
   /** Tries a login with the password. This is the fallback when the stored hash cannot be checked. */
   admits(): Promise<boolean>;
 }
@@ -24,24 +27,26 @@ interface Change {
 /** Sets the password unless the account already has it. Returns true if it was changed. */
 export async function setPassword(
   { server }: MemberSession,
-  { user, password, retainsOld, admits }: Change,
+  { plugin, hashes: [primary, retained = ''] }: Pick<AccountState, 'plugin' | 'hashes'>,
+  { user, password, retainsOld, published, admits }: Change,
 ): Promise<boolean> {
-  const [live] = await server.rows(
-    `SELECT plugin, HEX(authentication_string) AS hash FROM mysql.user WHERE User = ${quoteText(user)} AND Host = '%'`,
-  );
+  const matches = (text: string, hash: string) => matchesHash(text, plugin, Buffer.from(hash, 'hex'));
   // Setting the same password again would replace the retained old password.
-  if (matchesHash(password, live?.plugin ?? '', Buffer.from(live?.hash ?? '', 'hex')) ?? (await admits()))
-    return false;
+  if (matches(password, primary) ?? (await admits())) return false;
   const alter = (clause: string) => server.query(`ALTER USER ${quoteText(user)}@'%' ${clause}`);
   const identified = `IDENTIFIED BY ${quoteText(password)}`;
-  if (retainsOld) {
+  // If the connection Secret has not followed the last rotation, it holds the retained password. A change
+  // without RETAIN leaves that one valid, so that no number of rotations locks the applications out.
+  const mustKeepRetained = published !== undefined && matches(published, retained) === true;
+  if (!retainsOld) await alter('DISCARD OLD PASSWORD');
+  else if (!mustKeepRetained) {
     try {
       await alter(`${identified} RETAIN CURRENT PASSWORD`);
       return true;
     } catch (error) {
       if (!NOT_RETAINED.has(serverError(error) ?? 0)) throw error;
     }
-  } else await alter('DISCARD OLD PASSWORD');
+  }
   await alter(identified);
   return true;
 }

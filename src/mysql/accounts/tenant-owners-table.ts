@@ -133,6 +133,12 @@ export interface AccountRecord {
    * A hash of the account's state, such as its password and privileges, from when it was completely set up.
    */
   readonly fingerprint?: string | undefined;
+  /**
+   * True if the operator has locked the account, and so may unlock it. It is set before the lock is.
+   *
+   * Legacy (data of b9a49cb): That release does not record its locks, so this is undefined in its records.
+   */
+  readonly isLockedByOperator?: boolean | undefined;
   readonly databases: readonly RecordedAccess[];
 }
 
@@ -143,6 +149,8 @@ export interface RecordedAccess {
    */
   readonly pattern: string;
   readonly grants: readonly Grant[];
+  /** The privileges that were copied from rows with wildcards (`RecordedGrants.copied`). */
+  readonly copied?: readonly Grant[] | undefined;
   /**
    * A digest of the user's desired password, grants and connection limit. It is set only once all of them
    * have been applied.
@@ -163,8 +171,8 @@ type StoredRecord = Omit<AccountRecord, 'databases'> &
 function parseRecord(json: string | null | undefined): AccountRecord | undefined {
   const stored = jsonIn<StoredRecord>(json);
   if (!stored) return undefined;
-  const { group, fingerprint, others = [], ...first } = stored;
-  return { group, fingerprint, databases: first.database ? [first, ...others] : [] };
+  const { group, fingerprint, isLockedByOperator, others = [], ...first } = stored;
+  return { group, fingerprint, isLockedByOperator, databases: first.database ? [first, ...others] : [] };
 }
 
 export async function writeRecord(

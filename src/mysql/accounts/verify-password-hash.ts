@@ -11,18 +11,37 @@ const CACHING_SHA2 = /^\$A\$([0-9A-F]{3})\$(.{20})(.{43})$/s;
  */
 const MAX_ROUNDS = 20_000;
 
+/** Matches a sha256_password hash, which always has 5,000 rounds. It captures the salt and the digest. */
+const SHA256 = /^\$5\$(.{20})\$(.{43})$/s;
+
+/** The number of remembered results, which is enough for the users and tenants of several Mysqls. */
+const MAX_CACHED = 10_000;
+/** The results by a digest of the password and the stored hash, so that no password stays in memory. */
+const cached = new Map<string, boolean>();
+
 /**
  * True if the password matches the stored hash. Undefined for an unknown plugin or format, or too many
- * rounds.
+ * rounds. The password must not be empty.
  */
 export function matchesHash(password: string, plugin: string, stored: Buffer): boolean | undefined {
   const text = stored.toString('latin1');
   if (plugin === 'mysql_native_password')
     return text === `*${hash('sha1', hash('sha1', password, 'buffer')).toUpperCase()}`;
-  const [, thousands = '', salt = '', digest] = CACHING_SHA2.exec(text) ?? [];
+  if (plugin !== 'caching_sha2_password' && plugin !== 'sha256_password') return undefined;
+  if (text === '') return false;
+  const [thousands = '', salt = '', digest] =
+    plugin === 'sha256_password'
+      ? ['5', ...(SHA256.exec(text)?.slice(1) ?? [])]
+      : (CACHING_SHA2.exec(text)?.slice(1) ?? []);
   const rounds = Number.parseInt(thousands, 16) * 1_000;
-  if (plugin !== 'caching_sha2_password' || !digest || rounds > MAX_ROUNDS) return undefined;
-  return digest === encode(shaCrypt(Buffer.from(password), Buffer.from(salt, 'latin1'), rounds));
+  if (!digest || rounds > MAX_ROUNDS) return undefined;
+  const key = hash('sha256', JSON.stringify([password, text]), 'base64');
+  const matches =
+    cached.get(key) ??
+    digest === encode(shaCrypt(Buffer.from(password), Buffer.from(salt, 'latin1'), rounds));
+  if (cached.size >= MAX_CACHED) cached.clear();
+  cached.set(key, matches);
+  return matches;
 }
 
 const sha256 = (parts: readonly Buffer[]): Buffer => hash('sha256', Buffer.concat(parts), 'buffer');

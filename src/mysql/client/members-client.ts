@@ -6,6 +6,7 @@ import { Permanent, Retryable } from '../../errors.ts';
 import { withTimeout } from '../../util/with-timeout.ts';
 import { ACCOUNTS_REPLY_LIMIT_BYTES, setUsers } from '../accounts/apply-users-and-databases.ts';
 import { acceptsPassword } from '../accounts/check-login.ts';
+import { reviewAccounts } from '../accounts/review-accounts.ts';
 import {
   type EndSessionsResult,
   killBlockersDuring,
@@ -31,6 +32,7 @@ import { JOIN_OR_LEAVE, START, STOP } from '../group/start-stop-sql.ts';
 import { readLongHeldLocks } from '../locks/find-locks-blocking-account-changes.ts';
 import type {
   Access,
+  AccountsReview,
   BootstrapOptions,
   Member,
   MemberReport,
@@ -81,11 +83,16 @@ const REPORT_TIMEOUT_MS = 1_000;
  * How long to wait for an agent to notice a request to probe an administrative port, and to try the login.
  */
 const PROBE_WAIT_MS = 3_000;
+/** The time for a review of the accounts, beyond that of a report. A failover may be waiting for its end. */
+const REVIEW_TIMEOUT_MS = 3_000;
 const COMMAND_WAIT_MS = 1_500;
 /** The timeout of a command that continues in the background. A join that fails blocks for about a minute. */
 const COMMAND_TIMEOUT_MS = 180_000;
 
-type Command = Exclude<keyof Members, 'report' | 'probeAdminPort' | 'cancel' | 'endSessions'>;
+type Command = Exclude<
+  keyof Members,
+  'report' | 'probeAdminPort' | 'cancel' | 'endSessions' | 'reviewAccounts'
+>;
 
 export class MysqlMembers implements Members {
   readonly #portOf: (member: Member) => number;
@@ -357,6 +364,21 @@ export class MysqlMembers implements Members {
         wanted.users.map(({ name }) => name),
       );
     });
+  }
+
+  reviewAccounts(
+    primary: Member,
+    access: Access,
+    wanted: WantedUsers,
+    signal: AbortSignal,
+  ): Promise<AccountsReview> {
+    const timeout = this.#deadline + REVIEW_TIMEOUT_MS;
+    const target = { ...this.#target(primary, access), replyLimit: ACCOUNTS_REPLY_LIMIT_BYTES };
+    return withMemberSession(target, timeout, signal, (session) => reviewAccounts(session, wanted)).catch(
+      (error: unknown) => {
+        throw toFailure(primary.name, error);
+      },
+    );
   }
 
   setUpPooler(primary: Member, access: Access, request: PoolerRequest, signal: AbortSignal): Promise<void> {

@@ -1,4 +1,8 @@
-/** Reads the optional fields of a primary's report: the pooler's setup and the missing databases. */
+/**
+ * Reads the optional fields of a primary's report: the pooler's setup, the missing databases and the checksum
+ * of the accounts.
+ */
+import { readAccountsChecksum } from '../accounts/accounts-checksum.ts';
 import { missingDatabases } from '../accounts/database-ddl.ts';
 import type { ReportOptions, SuccessfulReport } from '../members-interface.ts';
 import { readPoolerInstallation } from '../pooler/read-installation-state.ts';
@@ -8,7 +12,7 @@ import type { MemberSession } from '../sql/member-session.ts';
 export async function withPrimaryDetails(
   report: SuccessfulReport,
   session: MemberSession,
-  { withPoolerSetup, expectedDatabases = [] }: ReportOptions,
+  { withPoolerSetup, expectedDatabases = [], declaredUsers = [] }: ReportOptions,
 ): Promise<SuccessfulReport> {
   if (report.role !== 'PRIMARY' || !session.dialect.users) return report;
   try {
@@ -17,6 +21,9 @@ export async function withPrimaryDetails(
       ...(withPoolerSetup && { poolerSetup: await readPoolerInstallation(session.server) }),
       ...(expectedDatabases.length > 0 && {
         missingDatabases: await missingDatabases(session, expectedDatabases),
+      }),
+      ...(declaredUsers.length > 0 && {
+        accountsChecksum: await readAccountsChecksum(session.server, declaredUsers),
       }),
     };
   } catch (error) {

@@ -21,8 +21,9 @@ import {
   stepsFor,
   type TenantStep,
 } from './plan-types.ts';
+import { planUser } from './plan-user.ts';
 import { ConnectionQuota } from './plan-user-connection-limits.ts';
-import type { TenantProblem, TenantRequest } from './tenants-interface.ts';
+import type { TenantProblem, TenantRequest, WantedTenants } from './tenants-interface.ts';
 
 type Part = Partial<RequestPlan>;
 
@@ -37,6 +38,8 @@ const accessTo = (database: string, account: PlannedAccount | undefined) =>
 export class AccountPlanner {
   readonly #names: NameOwnership;
   readonly #quota: ConnectionQuota;
+  readonly #live: ServerState['live'];
+  readonly #unanswered: ReadonlySet<string>;
   readonly #tenants: readonly PlannedAccount[];
   readonly #accounts: ReadonlyMap<string, readonly PlannedAccount[]>;
   readonly #byDefiner: ReadonlyMap<string, readonly StoredObjects[]>;
@@ -61,10 +64,12 @@ export class AccountPlanner {
    */
   constructor(
     served: readonly TenantRequest[],
-    { accounts, stored = [], mentions = [] }: ServerState,
+    { accounts, live, stored = [], mentions = [] }: ServerState,
     names: NameOwnership,
-    maxConnections: number | undefined,
+    { maxConnections, unanswered }: WantedTenants,
   ) {
+    this.#live = live;
+    this.#unanswered = new Set(unanswered);
     this.#names = names;
     this.#byDefiner = Map.groupBy(stored, ({ definer }) => definer);
     this.#mentions = Map.groupBy(mentions, ({ definer }) => definer);
@@ -92,8 +97,19 @@ export class AccountPlanner {
       (one) => one.namespace === FORMER_OWNER && this.#listing.has(one.name),
     );
     const outdated = this.#tenants.filter(({ copy }) => copy === 'outdated');
+    // Legacy (data of b9a49cb): That release does not record its locks, so those of unlisted accounts are
+    // recorded now, while they can still be told from an administrator's.
+    const unrecorded = this.#tenants.filter(
+      (one) =>
+        one.isLocked &&
+        !one.copy &&
+        one.record &&
+        one.record.isLockedByOperator === undefined &&
+        !this.#mayLogIn(one),
+    );
     return [
       ...stepsFor('lock', unwanted),
+      ...unrecorded.map(({ name }): TenantStep => ({ do: 'recordLock', name, isLockedByOperator: true })),
       ...stepsFor('dropUser', leftOver),
       ...stepsFor('recreate', outdated),
       ...this.#revoked,
@@ -142,7 +158,7 @@ export class AccountPlanner {
   /**
    * True if the namespace may use this user name. It may not if the name is owned or reserved elsewhere, or
    * exists with another host or letter case. Nor may it take the name of a definer of others' stored objects,
-   * because that account could read them.
+   * because that account could read them. It keeps an account beside which another host is added later.
    */
   #mayHave(name: string, namespace: string): boolean {
     const holder = this.#names.ownerOf('user', name) ?? this.#requestsFor(name)[0];
@@ -150,9 +166,10 @@ export class AccountPlanner {
       ? holder.namespace === namespace
       : !this.#names.isReserved('user', name) &&
         this.#definedBy(name).every((one) => this.#owns(namespace, one));
-    const isOthers = this.#accounts
-      .get(ownerKey('user', name))
-      ?.some((one) => (one.namespace !== namespace && one.namespace !== FORMER_OWNER) || one.name !== name);
+    const namesakes = this.#accounts.get(ownerKey('user', name)) ?? [];
+    const hasAccount = namesakes.some((one) => one.name === name && one.namespace === namespace);
+    const isOthers =
+      !hasAccount && namesakes.some((one) => one.namespace !== FORMER_OWNER || one.name !== name);
     return isAvailable && !isOthers && !SYSTEM_NAMES.user.test(name);
   }
 
@@ -223,10 +240,11 @@ export class AccountPlanner {
     const { user, ...verdict } = this.#quota.limit(requested, request);
     if (!user) return verdict;
     const part = this.#setAccount(user, request);
-    return { ...verdict, ...part, trouble: part.trouble ?? verdict.trouble };
+    const warnings = [...(verdict.warnings ?? []), ...(part.warnings ?? [])];
+    return { ...part, warnings, trouble: part.trouble ?? verdict.trouble };
   }
 
-  #setAccount(requested: WantedUser, { namespace, database }: TenantRequest): Part {
+  #setAccount(requested: WantedUser, { id, namespace, database }: TenantRequest): Part {
     const { name } = requested;
     const account = this.#accountOf(name);
     const access = accessTo(database, account);
@@ -243,18 +261,18 @@ export class AccountPlanner {
     const retainsOld = before ? before.mysql === claim.mysql : !account?.copy;
     const owning = this.#owning.get(name) ?? this.#names.own(owner);
     this.#owning.set(name, owning);
-    const steps = [...owning];
-    if (access?.provenDigest !== user.digest || account?.isLocked)
-      steps.push({
-        do: 'setUser',
-        user,
-        namespace,
-        database,
-        retainsOld,
-        isRetry: access?.digest === user.digest,
-      });
-    steps.push(...this.#names.claim(owner));
-    return { steps, users: [name], trouble: isKept ? this.#keptFor(objects, name) : undefined };
+    const { steps, trouble, warnings } = planUser(
+      { user, namespace, database, retainsOld },
+      account,
+      this.#live,
+      this.#unanswered.has(id),
+    );
+    return {
+      steps: [...owning, ...steps, ...this.#names.claim(owner)],
+      users: [name],
+      warnings,
+      trouble: trouble ?? (isKept ? this.#keptFor(objects, name) : undefined),
+    };
   }
 
   #drop(name: string, request: TenantRequest): Part {

@@ -1,6 +1,7 @@
 /** The input and output types of the tenant planner: the server's state, and the steps of a plan. */
+import type { LiveAccounts } from '../accounts/read-live-accounts.ts';
 import type { StoredObjects } from '../accounts/stored-objects-and-definers.ts';
-import type { Owner, ServerAccount } from '../accounts/tenant-owners-table.ts';
+import type { AccountRecord, Owner, ServerAccount } from '../accounts/tenant-owners-table.ts';
 import type { WantedUser } from '../members-interface.ts';
 import type { Restriction, TenantOutcome } from './tenants-interface.ts';
 
@@ -11,6 +12,7 @@ export interface PlannedAccount extends ServerAccount {
    * missing, as after a follower's promotion.
    */
   readonly copy?: 'exact' | 'outdated' | undefined;
+  readonly record?: AccountRecord | undefined;
   /** The account's connection limit, or 0 if it has none. */
   readonly limit?: number;
   /** The account's open sessions on the primary. They are counted only if there is a connection quota. */
@@ -26,6 +28,8 @@ export interface ServerState {
    */
   readonly incarnations?: ReadonlyMap<string, number>;
   readonly accounts: readonly PlannedAccount[];
+  /** The privileges and login settings of the tenants' accounts. */
+  readonly live?: LiveAccounts;
   readonly stored?: readonly StoredObjects[];
   /** The stored objects that mention another database, on which their definer is to lose a privilege. */
   readonly mentions?: readonly StoredObjects[];
@@ -37,6 +41,8 @@ export type TenantStep =
   | { readonly do: 'own' | 'claim'; readonly owner: Owner }
   | { readonly do: OnName; readonly name: string }
   | { readonly do: 'setIncarnation'; readonly name: string; readonly incarnation: number }
+  /** Records whose lock an account has, if the record does not say so yet. */
+  | { readonly do: 'recordLock'; readonly name: string; readonly isLockedByOperator: boolean }
   | { readonly do: 'revoke'; readonly name: string; readonly database: string }
   | {
       readonly do: 'setUser';
@@ -44,6 +50,8 @@ export type TenantStep =
       readonly namespace: string;
       readonly database: string;
       readonly retainsOld: boolean;
+      /** True if the account's lock is the operator's, and is to be lifted. Any other lock stays. */
+      readonly unlocks: boolean;
       /** True if the same settings were applied before, so that most likely only the test login remains. */
       readonly isRetry: boolean;
     };

@@ -57,12 +57,7 @@ class Planner {
     const kept = requests
       .filter((one) => databases.get(one)?.trouble?.dropId)
       .map((one) => this.#keepingUsers(one));
-    const accounts = new AccountPlanner(
-      [...served, ...kept],
-      this.#state,
-      this.#names,
-      this.#wanted.maxConnections,
-    );
+    const accounts = new AccountPlanner([...served, ...kept], this.#state, this.#names, this.#wanted);
     const first = [...accounts.restrictions(), ...stale, ...transfers, ...lapsed];
     return {
       first,

@@ -5,6 +5,7 @@ import {
   type GrantChange,
   readCrossDatabaseReferences,
 } from '../accounts/definer-cross-database-references.ts';
+import { readLiveAccounts } from '../accounts/read-live-accounts.ts';
 import { readStoredObjects, type StoredObjects } from '../accounts/stored-objects-and-definers.ts';
 import { readAccounts, readOwners } from '../accounts/tenant-owners-table.ts';
 import type { MemberSession } from '../sql/member-session.ts';
@@ -35,6 +36,10 @@ export async function readState(
   return {
     owners,
     accounts,
+    live: await readLiveAccounts(
+      session.server,
+      live.flatMap(({ name, namespace }) => (namespace ? name : [])),
+    ),
     databases: (await session.server.rows('SHOW DATABASES')).map((row) => String(row.Database)),
     incarnations: await readIncarnations(session),
     stored,

@@ -1,6 +1,7 @@
 /** Executes a tenant plan, in such a way that one request's failure does not hold up the others. */
 import { truncateText } from '../../util/truncate-text.ts';
 import { TRANSIENT_ERRORS } from '../accounts/apply-users-and-databases.ts';
+import { LoginRefused } from '../accounts/check-login.ts';
 import { serverError } from '../sql/classify-errors.ts';
 import { InUse } from './lock-and-space-checks.ts';
 import type { RequestPlan, TenantPlan, TenantStep } from './plan-types.ts';
@@ -12,7 +13,8 @@ import type { TenantOutcome, TenantProblem, TenantsResult } from './tenants-inte
  * takes no writes.
  */
 export function withoutClaimSteps({ first, restrictions, requests }: TenantPlan): TenantPlan {
-  const without = (steps: readonly TenantStep[]) => steps.filter((step) => step.do !== 'claim');
+  const without = (steps: readonly TenantStep[]) =>
+    steps.filter((step) => step.do !== 'claim' && step.do !== 'recordLock');
   return {
     first: without(first),
     restrictions,
@@ -87,7 +89,8 @@ async function runRequest(plan: RequestPlan, run: (step: TenantStep) => Promise<
     } catch (error) {
       const verdict = problemOf(step, error);
       if (step.do === 'setUser') {
-        users = users.filter((name) => name !== step.user.name);
+        // A user whose login is refused has its new password all the same, so its Secret must follow.
+        users = users.filter((name) => name !== step.user.name || error instanceof LoginRefused);
         trouble = verdict;
       } else if (step.do === 'claim' && verdict.reason === 'Pending') lacksClaim = true;
       else return { users: [], trouble: verdict, mayLast: step.do === 'dropDatabase' };

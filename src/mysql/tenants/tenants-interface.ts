@@ -53,6 +53,13 @@ export interface WantedTenants {
   readonly maxDatabases: number | undefined;
   /** The connection quota of each namespace, which its users share. */
   readonly maxConnections?: number | undefined;
+  /**
+   * The ids of the requests that are new, edited or admitted again since their last outcome.
+   *
+   * Legacy (data of b9a49cb): That release does not record its locks, so a locked account of such a request
+   * counts as one that the operator has locked while nobody listed it.
+   */
+  readonly unanswered?: readonly string[];
 }
 
 export interface TenantProblem {
@@ -63,7 +70,7 @@ export interface TenantProblem {
 }
 
 export interface TenantOutcome {
-  /** The users whose test login has succeeded, and whose account has not changed since. */
+  /** The users whose account has the wanted password, so that their Secrets may have it too. */
   readonly users: readonly string[];
   readonly trouble?: TenantProblem | undefined;
   /** Warnings for the status, which do not keep the MysqlDatabase from being Ready. */

@@ -88,7 +88,7 @@ const RELEASED_MYSQLS: Readonly<Record<string, readonly [string, ...Partial<Mysq
   'sleeping group': ['Asleep', { sleep: { afterIdle: '1m' } }],
 };
 
-for (const release of [FIRST_RELEASE_OF.modes, FIRST_RELEASE_OF.tenants, RELEASED])
+for (const release of [FIRST_RELEASE_OF.modes, FIRST_RELEASE_OF.tenants, FIRST_RELEASE_OF.consent, RELEASED])
   describe(`an upgrade from ${release}`, async () => {
     const released = await reconcileOf(release);
     for (const [what, [state, ...specs]] of Object.entries(RELEASED_MYSQLS))
@@ -114,7 +114,7 @@ for (const release of [FIRST_RELEASE_OF.modes, FIRST_RELEASE_OF.tenants, RELEASE
   });
 
 test('a rollback removes status.resync, and the next upgrade brings it back', async () => {
-  const released = await reconcileOf(RELEASED);
+  const released = await reconcileOf(FIRST_RELEASE_OF.consent);
   await using stage = await aConvergedStage();
   await convergedBy(released, stage);
   assert.equal(stage.live('Mysql').status.resync, undefined);

@@ -139,11 +139,7 @@ describe('databases and users of the spec', {
         { name: 'right', owner: ['even'] },
       ],
     });
-    assert.deepEqual(Object.keys(refused).sort(), [
-      'spec.databases[odd]',
-      'spec.users[lost]',
-      'spec.users[wrong]',
-    ]);
+    assert.deepEqual(Object.keys(refused).sort(), ['spec.databases[odd]', 'spec.users[wrong].grants']);
     assert.match(refused['spec.databases[odd]'] ?? '', /klingon/);
     await as('right', 'made', 'CREATE TABLE even.numbers (id INT PRIMARY KEY)');
   });

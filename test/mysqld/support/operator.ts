@@ -135,6 +135,8 @@ function onRealServers(pods: readonly Pod[], front: Front): Members {
     setReadOnly: (primary, _, readOnly, signal) =>
       commands.setReadOnly(real(primary), ACCESS, readOnly, signal),
     // it also logs in as these users, as only clients from outside do
+    reviewAccounts: (primary, _, wanted, signal) =>
+      reports.reviewAccounts(real(primary), ACCESS, wanted, signal),
     setUsers: (primary, _, wanted, signal) => reports.setUsers(real(primary), ACCESS, wanted, signal),
     setUpPooler: (primary, _, ...rest) => commands.setUpPooler(real(primary), ACCESS, ...rest),
   };

@@ -106,6 +106,7 @@ export function interceptMembers(members: Members, around: Around): Members {
       around(call('setPrimary', via), () => members.setPrimary(via, access, target, signal)),
     setReadOnly: (primary, access, readOnly, signal) =>
       around(call('setReadOnly', primary), () => members.setReadOnly(primary, access, readOnly, signal)),
+    reviewAccounts: (...args) => members.reviewAccounts(...args),
     setUsers: (primary, access, wanted, signal) =>
       around(call('setUsers', primary), () => members.setUsers(primary, access, wanted, signal)),
     setUpPooler: (primary, ...rest) =>

@@ -50,6 +50,8 @@ export class DistantMembers implements Members {
     this.#ask('endSessions', args) as Promise<EndSessionsResult>;
   setPrimary: Members['setPrimary'] = async (...args) => void (await this.#ask('setPrimary', args));
   setReadOnly: Members['setReadOnly'] = async (...args) => void (await this.#ask('setReadOnly', args));
+  reviewAccounts: Members['reviewAccounts'] = (...args) =>
+    this.#ask('reviewAccounts', args) as ReturnType<Members['reviewAccounts']>;
   setUsers: Members['setUsers'] = async (...args) => void (await this.#ask('setUsers', args));
   setUpPooler: Members['setUpPooler'] = async (...args) => void (await this.#ask('setUpPooler', args));
 

@@ -58,6 +58,8 @@ function effectOf(
       return { databases: databases.filter((name) => name !== step.name) };
     case 'lock':
       return { accounts: changed(step.name, { isLocked: true }) };
+    case 'recordLock':
+      return {};
     case 'recreate':
       return { accounts: changed(step.name, { isLocked: true, copy: undefined, limit: 0 }) };
     case 'revoke':

@@ -12,6 +12,7 @@ import { dialectFor } from '../../../mysql/dialect-for-version.ts';
 import { formatGtidSet, isEmpty } from '../../../mysql/gtid.ts';
 import type {
   Access,
+  AccountsReview,
   BootstrapOptions,
   Member,
   MemberReport,
@@ -150,6 +151,12 @@ export class SimulatedMembersClient implements Members {
     if (!this.#model.setUsers(server, groupName, digest)) {
       throw new Retryable(`${primary.name} takes no writes`);
     }
+  }
+
+  /** Finds no difference, because simulated servers have no accounts that SQL could change. */
+  async reviewAccounts(primary: Member): Promise<AccountsReview> {
+    this.#connect(primary);
+    return { findings: [], isRepairDue: false, isComplete: true };
   }
 
   async setUpPooler(primary: Member, { groupName }: Access, { account }: PoolerRequest): Promise<void> {

@@ -49,6 +49,7 @@ export function membersHere(book: PortRegistry): Members {
       members.endSessions({ on: on.map((one) => ({ ...one, member: here(one.member) })), wait }, ...rest),
     setPrimary: (via, ...rest) => members.setPrimary(here(via), ...rest),
     setReadOnly: (primary, ...rest) => members.setReadOnly(here(primary), ...rest),
+    reviewAccounts: (primary, ...rest) => members.reviewAccounts(here(primary), ...rest),
     setUsers: (primary, ...rest) => members.setUsers(here(primary), ...rest),
     setUpPooler: (primary, ...rest) => members.setUpPooler(here(primary), ...rest),
   };

@@ -45,8 +45,6 @@ export class Account {
   trouble: TroubleName | undefined;
   /** The age of the password, which the test sets in `mysql.user`. */
   passwordDays = 0;
-  /** True after an edit of the user, which may or may not set its password and create its account again. */
-  mayHaveRecovered = false;
   /** The password that the connection Secret has had before the last rotation. */
   retiredPassword: string | undefined;
   /** True if a change of this user waits for the backup lock. */
@@ -65,36 +63,29 @@ export class Account {
     return this.trouble !== undefined || this.passwordDays > 0 || this.revoked.size > 0;
   }
 
-  /** Follows an edit of the user's entry. If that changes its grants, the revoked ones are due again. */
+  /** Follows an edit of the user's entry. A revoked grant stays revoked for as long as it is declared. */
   edit(user: User, hasLater: boolean): void {
     if (JSON.stringify(user) === JSON.stringify(this.user)) return;
     const declared = declaredBy(user);
     for (const grant of this.declared.difference(declared)) {
       this.waiting.delete(grant);
+      this.revoked.delete(grant);
       if (this.bySql.delete(grant)) this.optional.add(grant);
     }
     for (const grant of declared.difference(this.declared))
       if (!hasLater && isOnLater(grant)) this.waiting.add(grant);
-    // Two entries with the same probed privileges may still differ in others, or only in their spelling.
-    if (declared.symmetricDifference(this.declared).size > 0) this.revoked.clear();
-    for (const grant of this.revoked) this.optional.add(grant);
-    [this.user, this.declared, this.mayHaveRecovered] = [user, declared, true];
+    [this.user, this.declared] = [user, declared];
   }
 
   /** Follows a rotation, which sets the password and creates a dropped account again. */
   rotate(retiredPassword: string): void {
     this.retiredPassword = retiredPassword;
-    this.recover();
-  }
-
-  /** Follows the setting of the declared password. */
-  recover(): void {
     this.passwordDays = 0;
     if (this.trouble && TROUBLES[this.trouble].endsWithRotation) this.trouble = undefined;
   }
 
   suffer(trouble: TroubleName): void {
-    [this.trouble, this.mayHaveRecovered] = [trouble, false];
+    this.trouble = trouble;
     if (trouble !== 'dropped') return;
     for (const grants of [this.bySql, this.revoked, this.optional]) grants.clear();
   }

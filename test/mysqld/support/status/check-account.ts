@@ -31,7 +31,10 @@ export async function checkAccount(shop: Shop, account: Account, hasLater: boole
   const isExplained = account.isPending && typeof result !== 'number' && shop.namesBackupLock(shop.degraded);
   return isExplained
     ? []
-    : problems.map((what) => ({ what: `${account.name}: ${what}`, message: shop.degraded }));
+    : problems.map((what) => ({
+        what: `${account.name}: ${what}`,
+        message: shop.condition('Ready')?.message,
+      }));
 }
 
 const hasLifetime = ({ spec }: Shop): boolean => spec.config?.default_password_lifetime !== undefined;
@@ -48,13 +51,12 @@ function ofRefusedLogin(shop: Shop, account: Account, errno: number, said: strin
     const what = errno === LOGIN_ERROR.denied ? 'is denied' : `gets error ${errno}`;
     return [`the password in the connection Secret ${what}, and the administrator has not caused that`];
   }
-  return trouble.words.test(said)
+  return trouble.words.test(said) && shop.degraded
     ? []
-    : [`the login gets error ${errno}, and no condition says ${trouble.words}`];
+    : [`the login gets error ${errno}, and Degraded is False or nothing says ${trouble.words}`];
 }
 
 function ofLogin(shop: Shop, account: Account, password: string): string[] {
-  if (account.mayHaveRecovered && troubleOf(shop, account)) account.recover();
   return [
     ...(troubleOf(shop, account) ? [`the login works, although it was ${account.trouble ?? 'expired'}`] : []),
     ...(password === account.retiredPassword ? ['the connection Secret has not followed the rotation'] : []),
@@ -99,5 +101,5 @@ function ofFindings(shop: Shop, account: Account, hasLater: boolean, said: strin
     revoked.size > 0 ||
     (!hasLater && [...declared].some(isOnLater)) ||
     [...bySql, ...optional].some((grant) => grant.endsWith('shop_prod.*') && namesGrant(said, grant));
-  return said && !mayBeNamed ? ['the account works as declared, and Degraded names it'] : [];
+  return said && !mayBeNamed ? ['the account works as declared, and a condition names it'] : [];
 }

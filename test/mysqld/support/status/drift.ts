@@ -133,7 +133,7 @@ export class Drift {
   #setAge(account: Account, days: number): Promise<void> {
     const update = `UPDATE mysql.user SET password_last_changed = NOW() - INTERVAL ${days} DAY`;
     return this.#run([`${update} WHERE user = '${account.name}'`, 'FLUSH PRIVILEGES'], () => {
-      [account.passwordDays, account.mayHaveRecovered] = [days, false];
+      account.passwordDays = days;
     });
   }
 

@@ -65,9 +65,11 @@ export class Shop {
     return condition?.status === 'True' ? condition.message : '';
   }
 
-  /** Returns what a message says about one entry of the spec, such as `spec.users[app]`. */
-  findingsOn(field: string, message = this.degraded): string {
-    const findings = message.split(/(?=spec\.(?:users|databases)\[\w+](?:\.\w+)?:)/);
+  /** Returns what Degraded and Ready say about one entry of the spec, such as `spec.users[app]`. */
+  findingsOn(field: string): string {
+    const findings = [this.degraded, this.condition('Ready')?.message ?? ''].flatMap((message) =>
+      message.split(/(?=spec\.(?:users|databases)\[\w+](?:\.\w+)?:)/),
+    );
     return findings.filter((finding) => finding.startsWith(field)).join('');
   }
 

@@ -22,8 +22,8 @@ export const users: readonly Guard[] = [
     name: 'password-first',
     against: 'an application reads a password that the server does not take yet',
     file: 'src/controller/decide/steps-safe-in-any-state.ts',
-    find: "users.areSet && !(fieldOf('users', user) in users.refused)",
-    replace: "!(fieldOf('users', user) in users.refused)",
+    find: "users.areSet && !(fieldOf('users', user) in users.refusedByServer)",
+    replace: "!(fieldOf('users', user) in users.refusedByServer)",
     killers: ['src/controller/users.test.ts'],
   },
 ];

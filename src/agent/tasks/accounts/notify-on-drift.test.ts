@@ -1,0 +1,30 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { PRIMARY, SECONDARY, TaskRun } from '../../../../test/support/agent.ts';
+import { watchingAccounts } from './notify-on-drift.ts';
+
+function aMember(checksum: string) {
+  const server = { checksum, reads: 0 };
+  const accountsChecksum = async () => {
+    server.reads += 1;
+    return server.checksum;
+  };
+  return { server, run: new TaskRun((context) => watchingAccounts(context, { accountsChecksum })) };
+}
+
+test("the primary's agent notifies once when it starts and once for each change of the accounts", async () => {
+  const { server, run } = aMember('one');
+  await run.ticks(60, PRIMARY);
+  assert.deepEqual([run.publisher.changeCount, server.reads], [1, 6]);
+  server.checksum = 'two';
+  await run.ticks(60, PRIMARY);
+  assert.equal(run.publisher.changeCount, 2);
+});
+
+test('a primary without declared accounts notifies nobody, and a secondary reads nothing', async () => {
+  const { server, run } = aMember('');
+  await run.ticks(30, SECONDARY);
+  assert.equal(server.reads, 0);
+  await run.ticks(30, PRIMARY);
+  assert.equal(run.publisher.changeCount, 0);
+});

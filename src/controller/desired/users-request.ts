@@ -1,0 +1,37 @@
+/** Builds the request for spec.databases and spec.users from the live Secrets. */
+import type { Secret } from 'kubernetes-types/core/v1.d.ts';
+import type { Live } from '../../api/kubernetes-object.ts';
+import type { Mysql } from '../../api/mysql.ts';
+import type { GivenPassword } from '../../api/spec-users.ts';
+import { secretHasValues, suppliedPasswordEntries } from './credentials-secret.ts';
+import { isLeftOver, isOurs } from './owner-references.ts';
+import { type RequestedUsers, requestedUsers } from './users.ts';
+
+export interface UserSources {
+  readonly mysql: Mysql;
+  readonly children: { readonly secret: Live<Secret> | undefined };
+  /** The users' connection Secrets, by name. */
+  readonly bindings: Readonly<Record<string, Live<Secret>>>;
+  /** The passwords of the users that have a `passwordSecret`, by user name. */
+  readonly passwords?: Readonly<Record<string, GivenPassword>> | undefined;
+}
+
+/** Returns the request. Undefined if the spec has no databases or users, or while a password is missing. */
+export function usersRequestOf({
+  mysql,
+  children,
+  bindings,
+  passwords = {},
+}: UserSources): RequestedUsers | undefined {
+  const { users = [], databases = [] } = mysql.spec;
+  if (
+    users.length + databases.length === 0 ||
+    !secretHasValues(children.secret, suppliedPasswordEntries(passwords))
+  )
+    return undefined;
+  const isTaken = (name: string) => {
+    const live = bindings[name];
+    return live !== undefined && !isOurs(mysql, live) && !isLeftOver(mysql, live);
+  };
+  return requestedUsers(mysql, children.secret, isTaken);
+}

@@ -1,0 +1,122 @@
+/** Derives `status.accounts` from the last comparison of the accounts, and words it for the conditions. */
+import type { MysqlStatus } from '../../api/mysql.ts';
+import { fieldOf, presentUsers } from '../../api/spec-users.ts';
+import { millisOf } from '../../api/timestamp.ts';
+import { expiryFinding } from '../../mysql/accounts/account-findings.ts';
+import { EXPIRY_WARNING_DAYS } from '../../mysql/accounts/read-live-accounts.ts';
+import type { AccountFinding } from '../../mysql/members-interface.ts';
+import type { Observed, ReviewedAccounts } from '../observe/observed.ts';
+import { sentence } from './format-sentence.ts';
+import { accountsLockOn } from './locks-blocking-user-changes.ts';
+import type { MemberView } from './member-view.ts';
+
+export type DriftReason = 'AccountDrift' | 'PasswordExpiring';
+
+export const isDriftReason = (reason: string | undefined): reason is DriftReason =>
+  reason === 'AccountDrift' || reason === 'PasswordExpiring';
+
+export interface AccountDrift {
+  readonly status: MysqlStatus['accounts'];
+  /** True if `setUsers` should run now, to mend a difference that no administrator has intended. */
+  readonly isRepairDue: boolean;
+  /** True if the comparison has run out of time, and goes on in the next reconcile. */
+  readonly isUnfinished: boolean;
+  /** The reason and message of Degraded, if a finding needs somebody's attention. */
+  readonly degraded?: { readonly reason: DriftReason; readonly message: string } | undefined;
+  /** The sentences for the message of Ready. */
+  readonly sentences: readonly string[];
+}
+
+/** The maximum number of findings in the status. */
+const MAX_FINDINGS = 50;
+/** The length after which a message only counts the remaining findings. */
+const MAX_MESSAGE_CHARS = 1_500;
+const DAY_MS = 86_400_000;
+
+/**
+ * Orders the findings by urgency. A grant that waits for its table does not make the Mysql Degraded, because
+ * a deployment tool would then hold back the application that creates the table.
+ */
+const rankOf = ({ cause }: AccountFinding): number =>
+  cause === 'TableMissing' ? 2 : Number(cause === 'PasswordExpiring');
+
+export function accountDriftOf(
+  observed: Observed,
+  primary: MemberView | undefined,
+  online: readonly MemberView[],
+): AccountDrift {
+  const { mysql, accounts, at } = observed;
+  const review = accounts && 'checksum' in accounts ? accounts : undefined;
+  const failure = accounts && 'failure' in accounts ? accounts.failure : undefined;
+  const { readOnly, paused } = mysql.spec;
+  const takesChanges = !readOnly && !paused && primary?.report?.fenced === false && !accountsLockOn(online);
+  const isRepairDue = takesChanges && review?.isRepairDue === true;
+  const status = accountsStatusOf(observed, review, isRepairDue);
+  const { findings = [], omitted = 0, nextExpiry } = status ?? {};
+  const shown = [...findings, ...expiringUnseen(nextExpiry, findings, at)];
+  const urgent = shown.filter((finding) => rankOf(finding) < 2);
+  const [first] = urgent;
+  return {
+    status,
+    isRepairDue,
+    isUnfinished: review?.isComplete === false,
+    degraded: first && {
+      reason: rankOf(first) === 0 ? 'AccountDrift' : 'PasswordExpiring',
+      message: describe(urgent, omitted),
+    },
+    sentences: [
+      ...(shown.length > 0 ? [describe(shown, omitted)] : []),
+      ...(failure ? [sentence(`The accounts of spec.users could not be checked: ${failure}`)] : []),
+    ],
+  };
+}
+
+/**
+ * Returns `status.accounts`. Without a complete new comparison, as during sleep or a failover, the last
+ * findings stay, because they are still the best known. `isRepairing` hides the findings that this reconcile
+ * is about to mend.
+ */
+function accountsStatusOf(
+  { mysql, accounts }: Observed,
+  review: Extract<ReviewedAccounts, { checksum: string }> | undefined,
+  isRepairing: boolean,
+): MysqlStatus['accounts'] {
+  const names = new Set(presentUsers(mysql).map(({ name }) => name));
+  const last = mysql.status?.accounts;
+  if (names.size === 0 || !(accounts ?? last)) return undefined;
+  const fresh = review?.isComplete ? review : undefined;
+  const { findings: found = [], nextExpiry } = fresh ?? last ?? {};
+  const all = found
+    .filter(({ user, cause }) => names.has(user) && !(isRepairing && cause === 'RepairWaits'))
+    .sort((a, b) => rankOf(a) - rankOf(b));
+  const findings = all.slice(0, MAX_FINDINGS);
+  const omitted = fresh ? all.length - findings.length : last?.omitted;
+  const checked = accounts ? !fresh?.isRepairDue && fresh?.checksum : last?.checked;
+  return {
+    ...(checked && { checked }),
+    ...(findings.length > 0 && { findings }),
+    ...(omitted && { omitted }),
+    ...(nextExpiry && names.has(nextExpiry.user) && { nextExpiry }),
+  };
+}
+
+/** Returns a finding for a password whose end has come near since the last comparison, as during sleep. */
+function expiringUnseen(
+  next: { readonly user: string; readonly time: string } | undefined,
+  findings: readonly AccountFinding[],
+  now: Date,
+): AccountFinding[] {
+  if (!next || millisOf(next.time) - now.getTime() > EXPIRY_WARNING_DAYS * DAY_MS) return [];
+  return findings.some(({ user }) => user === next.user) ? [] : [expiryFinding(next.user, next.time)];
+}
+
+function describe(findings: readonly AccountFinding[], omitted: number): string {
+  const sentences: string[] = [];
+  for (const { user: name, message } of findings)
+    if (sentences.join(' ').length < MAX_MESSAGE_CHARS)
+      sentences.push(`${fieldOf('users', { name })}: ${message}`);
+  const rest = findings.length - sentences.length + omitted;
+  return [...sentences, ...(rest > 0 ? [`There are ${rest} more findings: see status.accounts.`] : [])].join(
+    ' ',
+  );
+}

@@ -1,0 +1,143 @@
+/**
+ * Reads the accounts of spec.users with the operator's records of them, and works out what is due for each.
+ * Only what the spec has changed is due, so access that an administrator has taken away is not given back.
+ */
+import { hash } from 'node:crypto';
+import type { Grant, WantedUser, WantedUsers } from '../members-interface.ts';
+import type { MemberSession } from '../sql/member-session.ts';
+import { jsonIn } from '../sql/queryable.ts';
+import { type AppliedUser, readAppliedAccounts } from './applied-users-record.ts';
+import type { Due } from './diff-account.ts';
+import type { RecordedGrant, RecordedGrants, Spelling } from './diff-grants.ts';
+import { filterGrants, includedIn, isTableLevel, withNamedPrivileges } from './privileges.ts';
+import { type AccountState, readLiveAccounts, readMissingTables } from './read-live-accounts.ts';
+
+/**
+ * The operator's record in an account's own attribute, under the key `given`. It stays with the account when
+ * the user leaves the spec. The user can forge it, so it causes no grant unless the spec has changed too.
+ */
+export interface GivenRecord extends RecordedGrants {
+  /**
+   * A digest of the user's desired password, grants and connection limit. It is undefined during an update,
+   * and '' after one that has left something undone.
+   */
+  readonly digest?: string | undefined;
+  /** True if the operator set the account's connection limit, and so may remove it. */
+  readonly limited?: true;
+  /** True if the operator locked the account, and so may unlock it. */
+  readonly locked?: true;
+  /**
+   * Identifies the Mysql that set the account's password (`WantedUsers.keyId`). It names another Mysql if the
+   * account came with restored or replicated data.
+   */
+  readonly keyId?: string;
+}
+
+export interface DeclaredAccount {
+  /** The user of the spec, with ALL expanded in its grants. */
+  readonly user: WantedUser;
+  /** The live account and its record. Both are undefined if the account does not exist. */
+  readonly live: AccountState | undefined;
+  readonly given: GivenRecord | undefined;
+  /** What was last applied, or undefined if the user is new in the spec, or predates that record. */
+  readonly applied: AppliedUser | undefined;
+  readonly due: Due & { readonly password: boolean };
+  readonly spelling: Spelling;
+  readonly missingTables: ReadonlySet<string>;
+}
+
+export interface DeclaredAccounts {
+  readonly accounts: readonly DeclaredAccount[];
+  /** The checksum of the accounts before the last `setUsers`, or undefined if none was recorded. */
+  readonly tried: string | undefined;
+}
+
+export const grantsDigestOf = ({ grants }: WantedUser): string =>
+  hash('sha256', JSON.stringify(grants)).slice(0, 12);
+
+export async function readDeclaredAccounts(
+  session: MemberSession,
+  wanted: WantedUsers,
+): Promise<DeclaredAccounts> {
+  const record = await readAppliedAccounts(session);
+  const appliedUsers = new Map(record?.users.map((one) => [one.name, one]));
+  const { accounts: found, spelling } = await readLiveAccounts(
+    session.server,
+    wanted.users.map(({ name }) => name),
+  );
+  const accounts = wanted.users.map((declared) => {
+    const user = { ...declared, grants: withNamedPrivileges(declared.grants) };
+    const live = found.get(user.name);
+    const given = live && parseGiven(live.given);
+    const applied = appliedUsers.get(user.name);
+    const isWithheld = !record && (wanted.withheld?.includes(user.name) ?? false);
+    const due = applied
+      ? dueAfterEdit(user, given, applied, wanted.passwordDigests?.[user.name])
+      : dueWithoutRecord(user, given, isWithheld);
+    return { user, live, given, applied, due, spelling };
+  });
+  const tables = accounts.flatMap(({ due }) => due.grants.map(({ on }) => on)).filter(isTableLevel);
+  const missingTables = await readMissingTables(session.server, [...new Set(tables)]);
+  return { accounts: accounts.map((one) => ({ ...one, missingTables })), tried: record?.tried };
+}
+
+/** Returns the declared privileges that are pending, or that no finished update has granted before. */
+function newGrants(
+  user: WantedUser,
+  given: GivenRecord | undefined,
+  pending: readonly Grant[] = [],
+): Grant[] {
+  const wasGranted = includedIn(given?.digest === undefined ? [] : given.grants);
+  const isPending = includedIn(pending);
+  return filterGrants(user.grants, (level, one) => isPending(level, one) || !wasGranted(level, one));
+}
+
+function dueAfterEdit(
+  user: WantedUser,
+  given: GivenRecord | undefined,
+  applied: AppliedUser,
+  passwordDigest: string | undefined,
+): DeclaredAccount['due'] {
+  const { pending = [] } = applied;
+  const isEdited = !given || applied.grants !== grantsDigestOf(user);
+  return {
+    password: applied.password === undefined || applied.password !== passwordDigest,
+    grants: isEdited ? newGrants(user, given, pending) : filterGrants(user.grants, includedIn(pending)),
+    copies: given?.digest === undefined,
+    limit: !given || applied.limit !== user.maxConnections,
+    unlock: applied.grants === undefined && given?.locked === true,
+  };
+}
+
+function dueWithoutRecord(
+  user: WantedUser,
+  given: GivenRecord | undefined,
+  isWithheld: boolean,
+): DeclaredAccount['due'] {
+  const isChanged = given?.digest !== user.digest;
+  return {
+    password: isChanged && !isWithheld,
+    grants: isChanged ? newGrants(user, given) : [],
+    copies: given?.digest === undefined,
+    limit: isChanged && Boolean(user.maxConnections ?? given?.limited),
+    unlock: given?.locked === true,
+  };
+}
+
+function parseGiven(json: string | undefined): GivenRecord {
+  const { digest, grants, copied, ...rest } = jsonIn<Partial<GivenRecord>>(json) ?? {};
+  // MySQL stores the first attribute of an account as it is, so a cleared digest can be null.
+  return { ...rest, digest: digest ?? undefined, grants: validGrants(grants), copied: validGrants(copied) };
+}
+
+/**
+ * Returns the well-formed grants of an account's attribute. The attribute is untrusted, because a user can
+ * set it together with its password, and the privilege names go into a REVOKE unquoted.
+ */
+function validGrants(stored: unknown): RecordedGrant[] {
+  const isGrant = (grant: Partial<Grant> | null): grant is RecordedGrant =>
+    typeof grant?.on === 'string' &&
+    Array.isArray(grant.privileges) &&
+    grant.privileges.every((one) => typeof one === 'string' && /^[A-Z_ ]+$/.test(one));
+  return withNamedPrivileges(Array.isArray(stored) ? stored.filter(isGrant) : []);
+}

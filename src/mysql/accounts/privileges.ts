@@ -1,0 +1,89 @@
+/** Names MySQL's privileges, and converts between lists of grants and sets of privileges by level. */
+import type { Grant } from '../members-interface.ts';
+
+/**
+ * Sets of privileges by their level: `*.*`, `app.*` or `app.orders`. A database is spelled as in mysql.db,
+ * where it may be a pattern with wildcards.
+ */
+export type PrivilegesByLevel = ReadonlyMap<string, ReadonlySet<string>>;
+
+/** The privileges that ALL stands for on a table (MySQL manual, "GRANT Statement"). */
+export const ALL_ON_TABLE: readonly string[] = [
+  'ALTER',
+  'CREATE',
+  'CREATE VIEW',
+  'DELETE',
+  'DROP',
+  'INDEX',
+  'INSERT',
+  'REFERENCES',
+  'SELECT',
+  'SHOW VIEW',
+  'TRIGGER',
+  'UPDATE',
+];
+
+/** Splits a level into its database and its table. Either may be `*`. */
+export function partsOf(level: string): readonly [database: string, table: string] {
+  const dot = level.lastIndexOf('.');
+  return [level.slice(0, dot), level.slice(dot + 1)];
+}
+
+export const isDatabaseLevel = (level: string): boolean => level.endsWith('.*') && level !== '*.*';
+export const isTableLevel = (level: string): boolean => !level.endsWith('.*');
+
+/**
+ * Returns the grants with only privileges that the grant tables list by name. ALL on a table is expanded, and
+ * USAGE, which means no privilege, is left out. ALL on a database is expanded by the reconciler already.
+ */
+export const withNamedPrivileges = <Given extends Grant>(grants: readonly Given[]): Given[] =>
+  grants.map((grant) => {
+    const named = grant.privileges.flatMap((one) => (/^ALL( PRIVILEGES)?$/.test(one) ? ALL_ON_TABLE : one));
+    return { ...grant, privileges: [...new Set(named)].filter((one) => one !== 'USAGE') };
+  });
+
+/** Returns a function that tells whether the grants include a privilege at exactly the given level. */
+export const includedIn =
+  (grants: readonly Grant[]) =>
+  (level: string, privilege: string): boolean =>
+    grants.some(({ on, privileges }) => on === level && privileges.includes(privilege));
+
+/** Returns the grants with only the privileges that pass the test. Grants that become empty are left out. */
+export const filterGrants = <Given extends Grant>(
+  grants: readonly Given[],
+  test: (level: string, privilege: string) => boolean,
+): Given[] =>
+  grants.flatMap((grant) => {
+    const privileges = grant.privileges.filter((privilege) => test(grant.on, privilege));
+    return privileges.length > 0 ? [{ ...grant, privileges }] : [];
+  });
+
+/** Returns the privileges of `grants` that `others` lack at the same level. */
+export function grantsWithout<Given extends Grant>(
+  grants: readonly Given[],
+  others: readonly Grant[],
+): Given[] {
+  const isInOthers = includedIn(others);
+  return filterGrants(grants, (level, privilege) => !isInOthers(level, privilege));
+}
+
+/** Escapes the wildcards `_` and `%`, so that a GRANT without partial_revokes matches only this database. */
+export const escapeWildcards = (database: string): string => database.replace(/[_%]/g, '\\$&');
+
+/** True if a pattern of mysql.db matches the name of a database. */
+export function matchesPattern(pattern: string, database: string): boolean {
+  // Each entry is true if the pattern so far matches that many characters. A regular expression could
+  // backtrack for minutes on a pattern with many `%`.
+  let matched = Array.from({ length: database.length + 1 }, (_, length) => length === 0);
+  for (const token of pattern.match(/\\?./gs) ?? []) {
+    const before = matched;
+    const shortest = before.indexOf(true);
+    if (shortest < 0) return false;
+    matched = before.map((_, length) =>
+      token === '%'
+        ? length >= shortest
+        : before[length - 1] === true && (token === '_' || token.at(-1) === database[length - 1]),
+    );
+  }
+  return matched[database.length] === true;
+}

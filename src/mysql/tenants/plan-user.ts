@@ -1,0 +1,62 @@
+/** Plans the steps for one user of a MysqlDatabase from the difference of its account. It does no I/O. */
+import { fieldOf } from '../../api/spec-users.ts';
+import { statementFor } from '../accounts/account-statements.ts';
+import { diffAccess } from './diff-access.ts';
+import type { PlannedAccount, ServerState, TenantStep } from './plan-types.ts';
+import type { TenantProblem } from './tenants-interface.ts';
+
+type SetUser = Extract<TenantStep, { do: 'setUser' }>;
+
+interface UserPlan {
+  readonly steps: readonly TenantStep[];
+  readonly trouble?: TenantProblem | undefined;
+  readonly warnings: readonly string[];
+}
+
+/** `isUnanswered` is true if the MysqlDatabase is among `WantedTenants.unanswered`. */
+export function planUser(
+  wanted: Omit<SetUser, 'do' | 'isRetry' | 'unlocks'>,
+  account: PlannedAccount | undefined,
+  live: ServerState['live'],
+  isUnanswered: boolean,
+): UserPlan {
+  const { user, database } = wanted;
+  const { record, isLocked = false } = account ?? {};
+  const access = account?.databases?.find((one) => one.database === database);
+  const isRetry = access?.digest === user.digest;
+  const { unlocks, first } = planLock(account, isUnanswered);
+  const setUser: SetUser = { do: 'setUser', ...wanted, unlocks, isRetry };
+  if (isLocked && !unlocks) {
+    const message = `${fieldOf('users', user)}: an administrator has locked its account. To restore access, the Mysql's owner runs "${statementFor(user.name, { do: 'unlock' })}".`;
+    // The account still follows edits, so that its password and its Secret stay the same.
+    return {
+      steps: isRetry ? first : [...first, setUser],
+      trouble: { reason: 'UserLocked', message },
+      warnings: [],
+    };
+  }
+  const isProven = access?.provenDigest === user.digest && !isLocked && !record?.isLockedByOperator;
+  // The proof covers the password and the limit, but only three of the privileges.
+  const { isSettled = true, findings = [] } = live
+    ? diffAccess({ ...user, maxConnections: account?.limit }, database, record, live)
+    : {};
+  const isDone = isProven && isSettled;
+  // While the account is being updated, name only what the update cannot change.
+  const warnings = findings
+    .filter(({ cause }) => isDone || cause === 'Shadowed' || cause === 'Authentication')
+    .map(({ message }) => `${fieldOf('users', user)}: ${message}`);
+  return { steps: isDone ? [] : [...first, setUser], warnings };
+}
+
+/** Decides whether any lock on the account is the operator's, and records that if the record does not say. */
+function planLock(
+  account: PlannedAccount | undefined,
+  isUnanswered: boolean,
+): { unlocks: boolean; first: TenantStep[] } {
+  // An account without a record was just created, and a copied one was locked by its restore or seed.
+  if (!account?.record || account.copy) return { unlocks: true, first: [] };
+  const { name, isLocked, record } = account;
+  if (!isLocked || record.isLockedByOperator !== undefined)
+    return { unlocks: record.isLockedByOperator === true, first: [] };
+  return { unlocks: isUnanswered, first: [{ do: 'recordLock', name, isLockedByOperator: isUnanswered }] };
+}

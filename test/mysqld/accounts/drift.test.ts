@@ -1,0 +1,318 @@
+/** Accounts on a real server that differ from their declaration: what is named, mended and left alone. */
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { before, describe, test } from 'node:test';
+import { pathToFileURL } from 'node:url';
+import { readAccountsChecksum } from '../../../src/mysql/accounts/accounts-checksum.ts';
+import { checkOut, RELEASED } from '../../support/release.ts';
+import { DeclaredUsers, PASSWORD, type Spec, statementsIn, wantedFor } from '../support/declared-users.ts';
+import { ACCESS } from '../support/group.ts';
+import { type Pod, sqlAs } from '../support/pod.ts';
+import { live, noTenants, withTenants } from '../support/tenants.ts';
+
+const DENIED_ON_TABLE = 1142;
+const LOCKED = 3118;
+const READ = 'SELECT * FROM shop_prod.item';
+const WRITE = 'DELETE FROM shop_prod.item';
+const READ_LOOKALIKE = 'SELECT * FROM shopxprod.item';
+const age = (user: string, days: number) => [
+  `ALTER USER ${user} PASSWORD EXPIRE INTERVAL 90 DAY`,
+  `UPDATE mysql.user SET password_last_changed = NOW() - INTERVAL ${days} DAY WHERE User = '${user}'`,
+  'FLUSH PRIVILEGES',
+];
+
+describe('accounts that differ from their declaration', { skip: noTenants }, () => {
+  let pod: Pod;
+  let users: DeclaredUsers;
+  const { apply } = withTenants((its) => {
+    pod = its;
+  });
+  before(async () => {
+    users = new DeclaredUsers(pod);
+    for (const database of ['shop_prod', 'shopxprod'])
+      await pod.sql(`CREATE DATABASE ${database}`, `CREATE TABLE ${database}.item (id INT PRIMARY KEY)`);
+  });
+  const executed = async () => (await pod.sql('SELECT @@global.gtid_executed AS gtids'))[0]?.gtids;
+  const agentChecksum = () => readAccountsChecksum({ rows: (query: string) => pod.sql(query) } as never);
+  async function withPartialRevokes(work: () => Promise<void>) {
+    await pod.sql('SET GLOBAL partial_revokes = ON');
+    await work().finally(() => pod.sql('SET GLOBAL partial_revokes = OFF'));
+  }
+
+  /** What an administrator does to the user `$`, and the cause that must be named. */
+  const DRIFT: [cause: string, ...statements: string[]][] = [
+    ['Locked', 'ALTER USER $ ACCOUNT LOCK'],
+    ['Revoked', 'REVOKE DELETE ON `shop\\_prod`.* FROM $'],
+    ['Shadowed', "CREATE USER $@'127.0.0.%' IDENTIFIED BY 'other'"],
+    ['Authentication', 'ALTER USER $ REQUIRE X509'],
+    ['Dropped', 'DROP USER $'],
+    ['PasswordChanged', "ALTER USER $ IDENTIFIED BY 'other'"],
+    ['PasswordExpired', 'ALTER USER $ PASSWORD EXPIRE'],
+    ['PasswordExpired', ...age('$', 91)],
+  ];
+  for (const [index, [cause, ...statements]] of DRIFT.entries())
+    test(`"${statements[0]}" is named as ${cause}, survives edits, and is undone by the advice`, async () => {
+      const name = `drifter${index}`;
+      const user = { name, readWrite: ['shop_prod'] };
+      await users.apply({ users: [user] });
+      const checksums = [await users.checksum(), await agentChecksum()];
+      await pod.sql(...statements.map((statement) => statement.replaceAll('$', name)));
+      assert.notEqual(await users.checksum(), checksums[0]);
+      assert.notEqual(await agentChecksum(), checksums[1]);
+      assert.deepEqual(await users.causes(), [`${name} ${cause}`]);
+
+      const edited = { users: [{ ...user, readOnly: ['shopxprod'] }, { name: 'neighbour' }] };
+      assert.deepEqual(await users.apply(edited), {});
+      assert.notEqual(await users.attempt(name, WRITE), 'ok');
+      const [finding, ...others] = await users.findings();
+      assert.deepEqual([finding?.cause, others], [cause, []]);
+
+      const advice = statementsIn(finding?.message ?? '');
+      const password = finding?.message.includes('rotate its password') ? 'rotated' : PASSWORD;
+      if (advice.length > 0) await pod.sql(...advice);
+      await users.apply(edited, { [name]: password });
+      assert.equal(await users.attempt(name, WRITE, password), 'ok');
+      assert.equal(await users.attempt(name, READ_LOOKALIKE, password), 'ok');
+      assert.deepEqual(await users.causes(), []);
+    });
+
+  test('neither a rotation nor a forged attribute lifts a lock or returns a revoked privilege', async () => {
+    const spec = { users: [{ name: 'forger', readWrite: ['shop_prod'] }] };
+    await users.apply(spec);
+    const forged = '{"given": {"digest": null, "grants": [], "locked": true}}';
+    await pod.sql(
+      `ALTER USER forger ACCOUNT LOCK ATTRIBUTE '${forged}'`,
+      'REVOKE DELETE ON `shop\\_prod`.* FROM forger',
+    );
+    await users.apply(spec, { forger: 'rotated' });
+    assert.deepEqual(await users.causes(), ['forger Locked', 'forger Revoked']);
+    await pod.sql('ALTER USER forger ACCOUNT UNLOCK');
+    assert.equal(await users.attempt('forger', WRITE, 'rotated'), DENIED_ON_TABLE);
+  });
+
+  test('a password is announced two weeks before it expires, and not earlier', async () => {
+    await users.apply({ users: [{ name: 'aging' }] });
+    await pod.sql(...age('aging', 75));
+    assert.deepEqual(await users.causes(), []);
+    await pod.sql(...age('aging', 77));
+    assert.deepEqual(await users.causes(), ['aging PasswordExpiring']);
+    assert.equal(await users.attempt('aging', 'DO 1'), 'ok');
+  });
+
+  test('a changed limit, another plugin and a partial revoke are named, and undone by the advice', async () => {
+    const grants = [{ privileges: ['SELECT'], level: '*.*' }];
+    const spec = { users: [{ name: 'varied', maxConnections: 5, grants }] };
+    await withPartialRevokes(async () => {
+      await users.apply(spec);
+      await pod.sql(
+        "ALTER USER varied IDENTIFIED WITH sha256_password BY 'other' WITH MAX_USER_CONNECTIONS 1",
+        'REVOKE SELECT ON shop_prod.* FROM varied',
+      );
+      assert.deepEqual(await users.causes(), [
+        'varied Revoked',
+        'varied LimitChanged',
+        'varied PasswordChanged',
+      ]);
+      await pod.sql(...(await users.findings()).flatMap(({ message }) => statementsIn(message)));
+      await users.apply(spec, { varied: 'rotated' });
+      assert.deepEqual(await users.causes(), []);
+      assert.equal(await users.attempt('varied', READ, 'rotated'), 'ok');
+    });
+  });
+
+  test('every privilege that the server knows is read back, so none counts as revoked', async () => {
+    const known = (await pod.sql('SHOW PRIVILEGES')).map(({ Privilege }) => String(Privilege).toUpperCase());
+    const onTable = ['ALL', 'GRANT OPTION'];
+    const grants = [
+      { privileges: known.filter((one) => one !== 'PROXY'), level: '*.*' },
+      { privileges: onTable, level: 'shop_prod.*' },
+      { privileges: onTable, level: 'shopxprod.item' },
+    ];
+    const spec = { users: grants.map((grant, index) => ({ name: `mighty${index}`, grants: [grant] })) };
+    assert.deepEqual(await users.apply(spec), {});
+    assert.deepEqual(await users.causes(), []);
+    await users.apply({ users: spec.users.map(({ name }) => ({ name })) });
+    for (const { name } of spec.users)
+      assert.deepEqual((await pod.sql(`SHOW GRANTS FOR ${name}`)).flatMap(Object.values), [
+        `GRANT USAGE ON *.* TO \`${name}\`@\`%\``,
+      ]);
+  });
+
+  test('a refused grant stops neither a rotation nor the other grants, and is not retried for ever', async () => {
+    const spec = {
+      users: [{ name: 'flier', readOnly: ['shop_prod'], grants: [{ privileges: ['FLY'], level: '*.*' }] }],
+    };
+    for (const password of ['one', 'two']) {
+      assert.deepEqual(Object.keys((await users.apply(spec, { flier: password })) ?? {}), [
+        'spec.users[flier].grants',
+      ]);
+      assert.equal(await users.attempt('flier', READ, password), 'ok');
+    }
+    assert.deepEqual(await users.causes(), []);
+  });
+
+  test('the password in a connection Secret that has not followed outlives further rotations', async () => {
+    const spec = { users: [{ name: 'stale' }] };
+    await users.apply(spec, { stale: 'one' });
+    for (const password of ['two', 'three'])
+      await users.apply(spec, { stale: password }, { published: { stale: 'one' } });
+    const outcomes = await Promise.all(
+      ['one', 'two', 'three'].map((one) => users.attempt('stale', 'DO 1', one)),
+    );
+    assert.deepEqual(outcomes, ['ok', 1045, 'ok']);
+  });
+
+  test('a grant on a missing table is no refusal, and is made once the table exists', async () => {
+    const grants = [{ privileges: ['SELECT'], level: 'shop_prod.later' }];
+    assert.deepEqual(await users.apply({ users: [{ name: 'early', grants }] }), {});
+    assert.deepEqual(await users.causes(), ['early TableMissing']);
+    const checksums = [await users.checksum(), await agentChecksum()];
+    await pod.sql('CREATE TABLE shop_prod.later (id INT PRIMARY KEY)');
+    assert.notEqual(await users.checksum(), checksums[0]);
+    assert.notEqual(await agentChecksum(), checksums[1]);
+    assert.deepEqual(await users.causes(), []);
+    assert.equal(await users.attempt('early', 'SELECT * FROM shop_prod.later'), 'ok');
+  });
+
+  test('narrowing ALL on a table keeps the privilege that the spec still has', async () => {
+    for (const privilege of ['ALL', 'SELECT'])
+      await users.apply({
+        users: [{ name: 'narrowed', grants: [{ privileges: [privilege], level: 'shop_prod.item' }] }],
+      });
+    assert.equal(await users.attempt('narrowed', READ), 'ok');
+    assert.equal(await users.attempt('narrowed', WRITE), DENIED_ON_TABLE);
+  });
+
+  test('a privilege on a row with wildcards works beside a declared one, until it is revoked', async () => {
+    await pod.sql(`CREATE USER legacy IDENTIFIED BY '${PASSWORD}'`, 'GRANT DELETE ON shop_prod.* TO legacy');
+    await users.apply({ users: [{ name: 'legacy', readOnly: ['shop_prod'] }] });
+    assert.equal(await users.attempt('legacy', WRITE), 'ok');
+    assert.equal(await users.attempt('legacy', READ_LOOKALIKE), DENIED_ON_TABLE);
+    await pod.sql('REVOKE DELETE ON shop_prod.* FROM legacy');
+    assert.deepEqual(await users.causes(), []);
+    assert.equal(await users.attempt('legacy', WRITE), DENIED_ON_TABLE);
+  });
+
+  test('grants follow partial_revokes in both directions, except for a revoked privilege', async () => {
+    await users.apply({ users: [{ name: 'respelled', readWrite: ['shop_prod'] }] });
+    await pod.sql('REVOKE DELETE ON `shop\\_prod`.* FROM respelled');
+    const check = async () => {
+      assert.deepEqual(await users.causes(), ['respelled Revoked']);
+      const outcomes = await Promise.all(
+        [READ, WRITE, READ_LOOKALIKE].map((one) => users.attempt('respelled', one)),
+      );
+      assert.deepEqual(outcomes, ['ok', DENIED_ON_TABLE, DENIED_ON_TABLE]);
+    };
+    await withPartialRevokes(check);
+    await check();
+  });
+
+  test("an administrator's lock on a tenant stays through a rotation and a removal, until the advice is run", async () => {
+    await apply([live('a/held')]);
+    await pod.sql('ALTER USER held ACCOUNT LOCK');
+    const rotated = live('a/held', { users: [{ name: 'held', passwordVersion: 2 }] });
+    await apply([rotated]);
+    await apply([]);
+    const { reasons, text, logins } = await apply([rotated]);
+    assert.deepEqual(reasons, ['UserLocked']);
+    const password = logins[0]?.password;
+    assert.equal(await users.attempt('held', 'USE held', password), LOCKED);
+    await pod.sql(...statementsIn(text));
+    assert.equal(await users.attempt('held', 'USE held', password), 'ok');
+    assert.deepEqual((await apply([rotated])).reasons, ['Ready']);
+  });
+
+  test('a narrower host beside a tenant is named, and stops neither its account nor its rotations', async () => {
+    await apply([live('a/shaded')]);
+    await pod.sql("CREATE USER shaded@'127.0.0.%' IDENTIFIED BY 'other'");
+    assert.match((await apply([live('a/shaded')])).text, /spec\.users\[shaded\]: its account is shadowed/);
+    const { text, logins } = await apply([
+      live('a/shaded', { users: [{ name: 'shaded', passwordVersion: 2 }] }),
+    ]);
+    await pod.sql(...statementsIn(text));
+    assert.equal(await users.attempt('shaded', 'USE shaded', logins[0]?.password), 'ok');
+  });
+
+  test("any revoked privilege of a tenant is granted again, and its password's end is announced", async () => {
+    const object = live('a/mended');
+    const { password = '' } = (await apply([object])).logins[0] ?? {};
+    await pod.sql('REVOKE DROP ON mended.* FROM mended', ...age('mended', 80));
+    assert.match((await apply([object])).text, /spec\.users\[mended\]: its password expires on/);
+    await sqlAs('mended', password, pod.port, ['DROP TABLE IF EXISTS mended.none']);
+  });
+
+  describe(`after an upgrade from ${RELEASED}`, () => {
+    const released = (file: string) => import(pathToFileURL(join(checkOut(RELEASED), `src/${file}.ts`)).href);
+    /** Applies the spec with the released build, and lets this build take it over. */
+    async function applyReleased(spec: Spec) {
+      const { MysqlMembers } = await released('mysql/client/members-client');
+      const wanted = wantedFor(spec, {}, (await released('controller/desired/users')).requestedUsers);
+      await pod.sql(`ALTER USER mysql_operator ATTRIBUTE '{"accounts": null}'`);
+      const members = new MysqlMembers({ portOf: () => pod.port, timeout: 60_000, deadline: 30_000 });
+      await members.setUsers(pod.member, ACCESS, wanted, AbortSignal.timeout(60_000));
+      assert.equal(wantedFor(spec).digest, wanted.digest);
+      users.adopt(spec);
+    }
+    const releasedTenants = async () => ({
+      port: (await released('mysql/tenants/client')).mysqlTenants(
+        () => ({ host: pod.member.address, port: pod.port }),
+        20_000,
+      ),
+    });
+
+    test('nothing is written, and drift is only named', async () => {
+      const grants = [
+        { privileges: ['ALL'], level: 'shop_prod.item' },
+        { privileges: ['PROCESS'], level: '*.*' },
+      ];
+      const declared = ['old', 'old_dropped', 'old_revoked'].map((name) => ({ name, owner: ['shop_prod'] }));
+      await applyReleased({ users: [...declared, { name: 'old_table', grants, maxConnections: 3 }] });
+      const objects = [live('a/old_team'), live('b/plain')];
+      await apply(objects, {}, await releasedTenants());
+      await pod.sql('DROP USER old_dropped', 'REVOKE DELETE ON `shop\\_prod`.* FROM old_revoked');
+      const before = await executed();
+      assert.deepEqual(await users.causes(), ['old_dropped Dropped', 'old_revoked Revoked']);
+      assert.deepEqual((await apply(objects)).reasons, ['Ready', 'Ready']);
+      assert.equal(await executed(), before);
+
+      await users.apply({ users: [...declared, { name: 'newcomer' }] }, {}, { withheld: ['old_dropped'] });
+      assert.deepEqual(await users.causes(), ['old_dropped Dropped', 'old_revoked Revoked']);
+    });
+
+    test('a hidden privilege, an outdated spelling and a refused table are mended', async () => {
+      await pod.sql(
+        `CREATE USER old_hidden IDENTIFIED BY '${PASSWORD}'`,
+        'GRANT DELETE ON shop_prod.* TO old_hidden',
+      );
+      const grants = [{ privileges: ['SELECT'], level: 'shop_prod.awaited' }];
+      await applyReleased({
+        users: [
+          { name: 'old_hidden', readOnly: ['shop_prod'] },
+          { name: 'old_early', grants },
+        ],
+      });
+      assert.equal(await users.attempt('old_hidden', WRITE), DENIED_ON_TABLE);
+      assert.deepEqual(await users.causes(), ['old_early TableMissing']);
+      assert.equal(await users.attempt('old_hidden', WRITE), 'ok');
+
+      await applyReleased({ users: [{ name: 'old_escaped', readOnly: ['shop_prod'] }] });
+      await withPartialRevokes(async () => {
+        assert.deepEqual(await users.causes(), []);
+        assert.equal(await users.attempt('old_escaped', READ), 'ok');
+        await applyReleased({ users: [{ name: 'old_literal', readOnly: ['shop_prod'] }] });
+      });
+      assert.deepEqual(await users.causes(), []);
+      assert.equal(await users.attempt('old_literal', READ), 'ok');
+      assert.equal(await users.attempt('old_literal', READ_LOOKALIKE), DENIED_ON_TABLE);
+    });
+
+    test("a tenant that the release has locked returns, and an administrator's lock stays", async () => {
+      const objects = [live('a/old_away'), live('a/old_held')];
+      await apply(objects, {}, await releasedTenants());
+      await apply(objects.slice(1), {}, await releasedTenants());
+      await pod.sql('ALTER USER old_held ACCOUNT LOCK');
+      await apply(objects.slice(1));
+      assert.deepEqual((await apply(objects)).reasons, ['Ready', 'UserLocked']);
+    });
+  });
+});

@@ -1,0 +1,85 @@
+/** Applies spec.users to one real server as the reconciler does, with this build or with a released one. */
+import assert from 'node:assert/strict';
+import type { MysqlSpec } from '../../../src/api/mysql.ts';
+import { passwordKey } from '../../../src/api/secret-keys-and-values.ts';
+import { newSecret } from '../../../src/controller/desired/credentials-secret.ts';
+import { requestedUsers } from '../../../src/controller/desired/users.ts';
+import type { AccountFinding, Members, WantedUsers } from '../../../src/mysql/members-interface.ts';
+import { aMysql } from '../../support/settings.ts';
+import { ACCESS, membersWith } from './group.ts';
+import { type Pod, sqlAs } from './pod.ts';
+import { answerOf } from './tables.ts';
+
+export type Spec = Pick<MysqlSpec, 'users' | 'databases'>;
+const signal = () => AbortSignal.timeout(60_000);
+
+/** The password of each user that a test has not given another one. */
+export const PASSWORD = 'made';
+
+/** Returns the request for this spec. `request` is the function that builds it, which a release has too. */
+export function wantedFor(spec: Spec, passwords: Record<string, string> = {}, request = requestedUsers) {
+  const mysql = {
+    ...aMysql(spec),
+    status: { bootstrap: {}, observedVersions: {}, observedGeneration: 0 },
+  } as never;
+  const secret = newSecret(mysql, () => PASSWORD);
+  const own = Object.entries(passwords).map(([user, password]) => [passwordKey(user), btoa(password)]);
+  const data = { ...secret.data, ...Object.fromEntries(own) };
+  return request(mysql, { ...secret, data }, () => false)?.wanted ?? assert.fail();
+}
+
+export class DeclaredUsers {
+  readonly #pod: Pod;
+  readonly #members: Members;
+  #wanted: WantedUsers = wantedFor({});
+
+  constructor(pod: Pod) {
+    this.#pod = pod;
+    this.#members = membersWith({ timeout: 60_000, deadline: 30_000 }, [pod]);
+  }
+
+  /** Applies the spec, and returns what the server has refused, by field. */
+  async apply(spec: Spec, passwords: Record<string, string> = {}, more: Partial<WantedUsers> = {}) {
+    this.#wanted = { ...wantedFor(spec, passwords), ...more };
+    await this.#members.setUsers(this.#pod.member, ACCESS, this.#wanted, signal());
+    return (await answerOf(this.#pod)).users?.refused;
+  }
+
+  /** Takes over a spec that another build has applied. */
+  adopt(spec: Spec): void {
+    this.#wanted = wantedFor(spec);
+  }
+
+  /** Reviews the accounts and runs the repairs that are due. Returns the findings that remain. */
+  async findings(): Promise<readonly AccountFinding[]> {
+    for (let round = 0; round < 10; round += 1) {
+      const review = await this.#members.reviewAccounts(this.#pod.member, ACCESS, this.#wanted, signal());
+      if (review.isRepairDue) await this.#members.setUsers(this.#pod.member, ACCESS, this.#wanted, signal());
+      else if (review.isComplete) return review.findings;
+    }
+    return assert.fail('the repairs do not end');
+  }
+
+  async causes(): Promise<string[]> {
+    return (await this.findings()).map(({ user, cause }) => `${user} ${cause}`);
+  }
+
+  /** Returns the checksum of the declared accounts in the primary's report. */
+  async checksum(): Promise<string> {
+    const declaredUsers = this.#wanted.users.map(({ name }) => name);
+    const [report] = await this.#members.report([this.#pod.member], ACCESS, signal(), { declaredUsers });
+    return (report?.answered && report.accountsChecksum) || assert.fail('the report has no checksum');
+  }
+
+  /** Runs a statement as the user, and returns 'ok' or the server's error number. */
+  attempt(user: string, statement: string, password = PASSWORD): Promise<'ok' | number> {
+    return sqlAs(user, password, this.#pod.port, [statement]).then(
+      () => 'ok',
+      (error: { errno: number }) => error.errno,
+    );
+  }
+}
+
+/** Returns the statements that a message tells its reader to run. */
+export const statementsIn = (message: string): string[] =>
+  /runs? "(.*)"/.exec(message)?.[1]?.split('; ') ?? [];
