@@ -71,6 +71,11 @@ test('npm run bench:tenants archives beside four stalled stores', { skip: noMysq
   assert.equal(archived, 1);
 });
 
+test('npm run bench:accounts compares this build with the release', { skip: noMysqld }, async () => {
+  const line = await lastLineOf('bench:accounts', '--databases 2 --users 2 --turns 1 --seconds 10');
+  for (const figure of leavesOf(JSON.parse(line))) assert.ok(Number(figure) > 0, line);
+});
+
 test('npm run bench:crowded compares an empty server with a crowded one', { skip: noMysqld }, async () => {
   const line = await lastLineOf('bench:crowded', '--members 1 --tables 5 --sessions 5 --seconds 10');
   assert.match(line, /in the server( +\d+\.\d\d){3}/);

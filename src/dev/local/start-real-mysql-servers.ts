@@ -118,10 +118,11 @@ async function startServers(
       reach,
       // POD_CGROUPS is set by test/workload/local.ts.
       cgroups: JSON.parse(process.env.POD_CGROUPS ?? '{}'),
-      // A test can set ARCHIVE_EVERY, so that it need not wait for the agent's usual interval.
+      // A test can set ARCHIVE_EVERY and REPEAT, so that it need not wait for the agent's usual intervals.
       env: () => ({
         STORE_ENDPOINT: store.url,
         ...(process.env.ARCHIVE_EVERY && { ARCHIVE_EVERY: process.env.ARCHIVE_EVERY }),
+        ...(process.env.REPEAT && { REPEAT: process.env.REPEAT }),
       }),
     }),
   );

@@ -16,6 +16,8 @@ const STEPS = Number(process.env.STEPS ?? 0);
 /** The names of the only moves to make, in this order, which narrows a failure down. */
 const MOVES = process.env.MOVES?.split(',');
 const STEPS_PER_REPORT = 50;
+// The agent looks at the accounts every second. With REPEAT=10 it keeps its usual interval.
+process.env.REPEAT ??= '1';
 
 async function play(shop: Shop): Promise<void> {
   const { random, steps } = shop;

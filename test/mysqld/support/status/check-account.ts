@@ -88,14 +88,10 @@ function namesGrant(said: string, grant: Grant): boolean {
 
 /** Checks the findings that no refused statement shows, and that a user without any trouble has none. */
 function ofFindings(shop: Shop, account: Account, hasLater: boolean, said: string): string[] {
-  const { name, declared, waiting, revoked, bySql, optional, passwordDays } = account;
-  // The user lacks no access that it has had, so a warning in the message of Ready is enough for these two.
-  const warned = said + shop.findingsOn(`spec.users[${name}]`, shop.condition('Ready')?.message);
+  const { declared, waiting, revoked, bySql, optional, passwordDays } = account;
   if (hasLifetime(shop) && passwordDays > 0)
-    return warned.includes('expire')
-      ? []
-      : ['the password expires within two weeks, and no condition says so'];
-  if (waiting.size > 0 && !warned.includes(LATER))
+    return said.includes('expire') ? [] : ['the password expires within two weeks, and no condition says so'];
+  if (waiting.size > 0 && !said.includes(LATER))
     return [`a grant waits for ${LATER}, and no condition says so`];
   const mayBeNamed =
     revoked.size > 0 ||

@@ -1,6 +1,7 @@
 /** All of `npm start` in this process, with real servers. A test sees the Kubernetes API, SQL and buckets. */
 import assert from 'node:assert/strict';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
 import type { PersistentVolumeClaim, Pod, Secret } from 'kubernetes-types/core/v1.d.ts';
 import type { Connection } from 'mysql2/promise';
@@ -11,12 +12,12 @@ import { textIn } from '../../../../src/api/secret-keys-and-values.ts';
 import type { ReconcileResult } from '../../../../src/controller/result.ts';
 import type { JsonObject } from '../../../../src/dev/fakes/kubernetes/index.ts';
 import type { BlobStorage } from '../../../../src/dev/fakes/store/index.ts';
-import { parseOptions } from '../../../../src/dev/local/options.ts';
 import { Printer } from '../../../../src/dev/local/output/printer.ts';
-import { type Embedded, startEmbedded } from '../../../../src/dev/local/start-embedded-operator.ts';
+import type { Embedded } from '../../../../src/dev/local/start-embedded-operator.ts';
 import { cloudEventPoster, type Post } from '../../../../src/runtime/event/post.ts';
 import { NOTIFICATION } from '../../../../src/runtime/event/route-to-mysql.ts';
 import { eventually } from '../../../support/eventually.ts';
+import { ROOT } from '../../../support/run-files.ts';
 import { INSTALLED } from '../installation.ts';
 import { connectAs } from '../pod.ts';
 import type { Rows } from '../site.ts';
@@ -73,7 +74,13 @@ export class Platform implements AsyncDisposable {
     });
   }
 
-  static async create(): Promise<Platform> {
+  /** `root` is the checkout whose operator runs. */
+  static async create(root = ROOT): Promise<Platform> {
+    const load = (file: string) => import(pathToFileURL(join(root, `src/dev/local/${file}.ts`)).href);
+    const [{ startEmbedded }, { parseOptions }] = [
+      await load('start-embedded-operator'),
+      await load('options'),
+    ];
     const recorder = new Recorder('json', () => undefined);
     const options = [
       '--no-sample',
@@ -166,6 +173,15 @@ export class Platform implements AsyncDisposable {
       }
       return assert.fail(`${name} does not settle: ${JSON.stringify(results.at(-1))}`);
     });
+  }
+
+  /** Sends one event, waits until the reconciler has nothing left to do, and returns the number of writes. */
+  async reconcile(name: string): Promise<number> {
+    const results: ReconcileResult[] = [];
+    this.#recorder.reconciles.set(name, results);
+    await this.#post({ namespace: 'default', name }, AbortSignal.timeout(60_000));
+    await eventually(`${name} is reconciled`, 180, async () => results.some(isDone), { pauseMs: () => 1 });
+    return results.reduce((sum, { writes }) => sum + writes, 0);
   }
 
   /** Calls the archiver as the primary's agent does, and waits until it has uploaded every transaction. */

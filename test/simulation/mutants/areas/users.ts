@@ -26,4 +26,22 @@ export const users: readonly Guard[] = [
     replace: "!(fieldOf('users', user) in users.refusedByServer)",
     killers: ['src/controller/users.test.ts'],
   },
+  {
+    name: 'dropped-user-returns',
+    against: 'an edit brings back a dropped account with its leaked password',
+    file: 'src/mysql/accounts/declared-accounts.ts',
+    find: 'applied.password !== passwordDigest',
+    replace: 'passwordDigest !== undefined',
+    killers: ['test/mysqld/accounts/drift.test.ts'],
+    testPattern: 'is named as Dropped',
+  },
+  {
+    name: 'tenant-unlocked',
+    against: "the operator lifts an administrator's lock on a tenant's account",
+    file: 'src/mysql/tenants/plan-user.ts',
+    find: 'unlocks: record.isLockedByOperator === true',
+    replace: 'unlocks: true',
+    killers: ['test/mysqld/accounts/drift.test.ts'],
+    testPattern: 'lock on a tenant stays',
+  },
 ];
