@@ -59,9 +59,12 @@ test('Protected is wrong when a restore lacks a write that is older than the RPO
   const run = await aSingleMember({ backup: { store: { bucket: BUCKET, credentialsSecret: 's3' } } });
   run.client.isIdle = true;
   await run.wait(5 * MINUTE);
+  // The archiver would notice the loss and repair it.
+  run.outages.set('archiver-away', true, run.world);
   const bucket = run.world.cluster.buckets.find(BUCKET) ?? assert.fail();
   for (const name of await bucket.names()) if (name.includes('/log/')) await bucket.remove(name);
-  await assert.rejects(run.wait(HOUR), /Protected is True .* but a restore lacks/);
+  const anHour = run.world.workload(() => run.wait(HOUR));
+  await assert.rejects(anHour, /Protected is True .* but a restore lacks/);
 });
 
 test('a follower must be read-only, report a channel that stands still, and be promoted with all rows', async () => {
