@@ -33,7 +33,7 @@ export const users: readonly Guard[] = [
     find: 'applied.password !== passwordDigest',
     replace: 'passwordDigest !== undefined',
     killers: ['test/mysqld/accounts/drift.test.ts'],
-    testPattern: 'is named as Dropped',
+    testPattern: 'survives edits',
   },
   {
     name: 'tenant-unlocked',
