@@ -124,3 +124,17 @@ test('the command withholds a dropped account until its password is rotated', as
   });
   assert.deepEqual(await withheld(), []);
 });
+
+test('a read-only Mysql says that a new user is not applied yet, until it is', async () => {
+  await using stage = await aConvergedStage(SPEC);
+  stage.apply({ ...SPEC, readOnly: true });
+  await stage.converged();
+  assert.doesNotMatch(condition(stage, 'Ready'), /spec\.users/);
+  const users = [...SPEC.users, { name: 'late' }];
+  stage.apply({ users, readOnly: true });
+  await stage.converged();
+  assert.match(condition(stage, 'Ready'), /^True ReadOnly: .*applied once the Mysql accepts writes/);
+  stage.apply({ users });
+  await stage.converged();
+  assert.doesNotMatch(condition(stage, 'Ready'), /spec\.users/);
+});

@@ -33,6 +33,7 @@ import { rootWarnings } from './root-login-warnings.ts';
 import { firstOf } from './rule-types.ts';
 import { rules } from './rules.ts';
 import { hasCompletedAnnotations, nonDisruptiveActions } from './steps-safe-in-any-state.ts';
+import { unappliedUsersWarnings } from './unapplied-users-warnings.ts';
 import { networkPolicyHint } from './unreachable-member-messages.ts';
 import { unsafeSentences } from './unsafe-settings.ts';
 
@@ -43,6 +44,7 @@ function warningsFor(state: State, facts: Facts): readonly string[] {
       ...componentWarnings(facts),
       ...rootWarnings(facts),
       ...databaseWarnings(facts),
+      ...unappliedUsersWarnings(facts),
       ...agentWarnings(facts),
       ...digestWarnings(facts),
       ...memoryTableWarnings(facts),
