@@ -60,9 +60,10 @@ export function accountDriftOf(
     status,
     isRepairDue,
     isUnfinished: review?.isComplete === false,
+    // The findings are sorted, so if any of those in the status is not urgent, no omitted one is.
     degraded: first && {
       reason: rankOf(first) === 0 ? 'AccountDrift' : 'PasswordExpiring',
-      message: describe(urgent, omitted),
+      message: describe(urgent, urgent.length < shown.length ? 0 : omitted),
     },
     sentences: [
       ...(shown.length > 0 ? [describe(shown, omitted)] : []),
@@ -116,7 +117,10 @@ function describe(findings: readonly AccountFinding[], omitted: number): string 
     if (sentences.join(' ').length < MAX_MESSAGE_CHARS)
       sentences.push(`${fieldOf('users', { name })}: ${message}`);
   const rest = findings.length - sentences.length + omitted;
-  return [...sentences, ...(rest > 0 ? [`There are ${rest} more findings: see status.accounts.`] : [])].join(
-    ' ',
-  );
+  return [
+    ...sentences,
+    ...(rest > 0
+      ? [`There are ${rest} more findings, and status.accounts lists the first ${MAX_FINDINGS}.`]
+      : []),
+  ].join(' ');
 }

@@ -214,9 +214,11 @@ async function applyTenants(
   };
 }
 
-/** True if the MysqlDatabase is new, edited or admitted again since its status was written. */
+/** True if the MysqlDatabase is new, edited or admitted again, and the server has not applied it since. */
 const isUnanswered = (object: MysqlDatabase): boolean =>
-  (currentReadyCondition(object)?.reason ?? 'NotShared') === 'NotShared';
+  ['NotShared', 'Unavailable', 'NotChecked', 'Pending'].includes(
+    currentReadyCondition(object)?.reason ?? 'NotShared',
+  );
 
 /**
  * True if a MysqlDatabase lacks a password Secret in its first 30 s. An external secret store takes some

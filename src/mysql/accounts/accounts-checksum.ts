@@ -9,8 +9,16 @@ import { quoteText } from '../sql/quote.ts';
 import { isTableLevel } from './privileges.ts';
 import { DATABASE_FLAGS, EXPIRES_AT, EXPIRY, readMissingTables, SERVER_FLAGS } from './read-live-accounts.ts';
 
-/** Selects the users whose account the operator has set up, for spec.users or for a MysqlDatabase. */
-const MANAGED_USERS = `SELECT User FROM mysql.user WHERE JSON_CONTAINS_PATH(User_attributes, 'one', '$.metadata.given', '$.metadata.mysqlDatabase')`;
+/** Returns an SQL expression for a part of `AppliedAccounts`, the record in the operator's own account. */
+const recorded = (path: string): string =>
+  `(SELECT User_attributes->>'$.metadata.accounts.${path}' FROM mysql.user WHERE User = '${OPERATOR_USER}' AND Host = '%')`;
+
+/**
+ * Selects the users whose account has the operator's attribute, and those in its record. An account that was
+ * dropped and created again by SQL is only among the latter.
+ */
+const MANAGED_USERS = `SELECT CAST(JSON_ARRAYAGG(User) AS CHAR) AS marked, ${recorded('users[*].name')} AS declared FROM mysql.user
+  WHERE JSON_CONTAINS_PATH(User_attributes, 'one', '$.metadata.given', '$.metadata.mysqlDatabase')`;
 
 const COLUMNS: Readonly<Record<string, string>> = {
   user: `account_locked, max_user_connections, plugin, HEX(authentication_string), ssl_type, ${EXPIRES_AT}, ${EXPIRY}, ${SERVER_FLAGS}, User_attributes`,
@@ -19,30 +27,28 @@ const COLUMNS: Readonly<Record<string, string>> = {
   global_grants: 'PRIV',
 };
 
-/** Selects the levels of the grants that are not made yet, from the record in `applied-users-record.ts`. */
-const PENDING_LEVELS = `SELECT User_attributes->>'$.metadata.accounts.users[*].pending[*].on' FROM mysql.user WHERE User = '${OPERATOR_USER}' AND Host = '%'`;
-
-/**
- * Returns the checksum for these users, or by default for all whose account the operator has set up. By
- * default the result is '' if there is no such account.
- */
-export async function readAccountsChecksum(server: Sql, users?: readonly string[]): Promise<string> {
+/** Returns the checksum for the accounts of these users. */
+export async function readAccountsChecksum(server: Sql, users: readonly string[]): Promise<string> {
   // The empty name selects anonymous accounts, which shadow every user.
-  const isSelected = users
-    ? `User IN (${['', ...users].map(quoteText)})`
-    : `(User = '' OR User IN (SELECT User FROM managed))`;
+  const names = ['', ...users].map(quoteText).join();
   const sums = Object.entries(COLUMNS).map(
     ([table, columns]) =>
-      `(SELECT SUM(CRC32(CONCAT_WS(' ', User, Host, ${columns}))) FROM mysql.${table} WHERE ${isSelected}) AS sum_${table}`,
+      `(SELECT SUM(CRC32(CONCAT_WS(' ', User, Host, ${columns}))) FROM mysql.${table} WHERE User IN (${names})) AS sum_${table}`,
   );
   const [row] = await server.rows(
-    `${users ? '' : `WITH managed AS (${MANAGED_USERS} GROUP BY User)`} SELECT ${sums}, (${PENDING_LEVELS}) AS pending,
-      @@global.partial_revokes AS literal, (SELECT COUNT(*) FROM information_schema.PLUGINS WHERE PLUGIN_TYPE = 'AUTHENTICATION' AND PLUGIN_STATUS = 'ACTIVE') AS plugins`,
+    `SELECT ${sums}, ${recorded('users[*].pending[*].on')} AS pending, @@global.partial_revokes AS literal,
+      (SELECT COUNT(*) FROM information_schema.PLUGINS WHERE PLUGIN_TYPE = 'AUTHENTICATION' AND PLUGIN_STATUS = 'ACTIVE') AS plugins`,
   );
-  if (!users && !row?.sum_user) return '';
   const missing = await readMissingTables(
     server,
     (jsonIn<string[]>(row?.pending) ?? []).filter(isTableLevel),
   );
   return hash('sha256', JSON.stringify([row, [...missing]])).slice(0, 16);
+}
+
+/** Returns the checksum for all accounts of spec.users and of MysqlDatabases, or '' if there are none. */
+export async function readManagedChecksum(server: Sql): Promise<string> {
+  const [row] = await server.rows(MANAGED_USERS);
+  const users = new Set([row?.marked, row?.declared].flatMap((list) => jsonIn<string[]>(list) ?? []));
+  return users.size > 0 ? readAccountsChecksum(server, [...users]) : '';
 }

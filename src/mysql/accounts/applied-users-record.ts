@@ -59,6 +59,9 @@ export interface AppliedUser {
 export interface AppliedAccounts {
   /** The digest of the users at the time of writing. The record is outdated if the stored one differs. */
   readonly digest: string;
+  /** The uid of the Mysql, and the `keyId` of the key with which the passwords' digests were made. */
+  readonly mysql?: string | undefined;
+  readonly keyId?: string | undefined;
   /** The checksum of the accounts before the last `setUsers`. Another attempt needs a different one. */
   readonly tried: string;
   readonly users: readonly AppliedUser[];

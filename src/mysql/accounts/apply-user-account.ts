@@ -133,7 +133,12 @@ export async function applyGrants(
   // Record the grants before granting them, so that they are still known as the operator's after a crash. The
   // digest stays cleared until the update is complete.
   if (steps.length > 0)
-    await record({ digest: null, ...during, ...(user.maxConnections && { limited: true }) });
+    await record({
+      digest: null,
+      ...during,
+      settled: grantsWithout(user.grants, due.grants),
+      ...(user.maxConnections && { limited: true }),
+    });
   const failed = await runSteps(session, user.name, steps);
   const isUngranted = includedIn(failed.flatMap(({ step }) => (step.do === 'grant' ? step.grant : [])));
   const pending = [
@@ -145,6 +150,7 @@ export async function applyGrants(
     digest: failed.length > 0 ? '' : digest,
     grants: grantsWithout(grants, pending),
     copied,
+    settled: null,
     locked: null,
     limited: user.maxConnections ? true : null,
     ...(hasPassword && { keyId }),

@@ -175,7 +175,13 @@ export async function setUsers(
     },
     {
       databaseOptions: [...applied].filter(([name]) => wanted.databases.some((one) => one.name === name)),
-      accounts: { digest: digests.digest, tried, users: users.filter((one) => one !== undefined) },
+      accounts: {
+        digest: digests.digest,
+        mysql: wanted.mysql,
+        keyId: wanted.keyId,
+        tried,
+        users: users.filter((one) => one !== undefined),
+      },
     },
   );
 }

@@ -22,6 +22,8 @@ export interface GivenRecord extends RecordedGrants {
    * and '' after one that has left something undone.
    */
   readonly digest?: string | undefined;
+  /** During an update, the declared privileges that were granted before it. The others may be missing. */
+  readonly settled: readonly Grant[];
   /** True if the operator set the account's connection limit, and so may remove it. */
   readonly limited?: true;
   /** True if the operator locked the account, and so may unlock it. */
@@ -65,6 +67,11 @@ export async function readDeclaredAccounts(
     session.server,
     wanted.users.map(({ name }) => name),
   );
+  // The digests are keyed with the operator's own password. If that has changed, all of them differ, and only
+  // a connection Secret with another password shows a rotation.
+  const hasNewKey = record?.mysql === wanted.mysql && record?.keyId !== wanted.keyId;
+  const isRotated = ({ name, password }: AppliedUser): boolean =>
+    hasNewKey ? Object.hasOwn(wanted.published ?? {}, name) : password !== wanted.passwordDigests?.[name];
   const accounts = wanted.users.map((declared) => {
     const user = { ...declared, grants: withNamedPrivileges(declared.grants) };
     const live = found.get(user.name);
@@ -72,7 +79,7 @@ export async function readDeclaredAccounts(
     const applied = appliedUsers.get(user.name);
     const isWithheld = !record && (wanted.withheld?.includes(user.name) ?? false);
     const due = applied
-      ? dueAfterEdit(user, given, applied, wanted.passwordDigests?.[user.name])
+      ? dueAfterEdit(user, given, applied, isRotated(applied))
       : dueWithoutRecord(user, given, isWithheld);
     return { user, live, given, applied, due, spelling };
   });
@@ -87,7 +94,7 @@ function newGrants(
   given: GivenRecord | undefined,
   pending: readonly Grant[] = [],
 ): Grant[] {
-  const wasGranted = includedIn(given?.digest === undefined ? [] : given.grants);
+  const wasGranted = includedIn((given?.digest === undefined ? given?.settled : given.grants) ?? []);
   const isPending = includedIn(pending);
   return filterGrants(user.grants, (level, one) => isPending(level, one) || !wasGranted(level, one));
 }
@@ -96,12 +103,12 @@ function dueAfterEdit(
   user: WantedUser,
   given: GivenRecord | undefined,
   applied: AppliedUser,
-  passwordDigest: string | undefined,
+  isRotated: boolean,
 ): DeclaredAccount['due'] {
   const { pending = [] } = applied;
   const isEdited = !given || applied.grants !== grantsDigestOf(user);
   return {
-    password: applied.password === undefined || applied.password !== passwordDigest,
+    password: applied.password === undefined || isRotated,
     grants: isEdited ? newGrants(user, given, pending) : filterGrants(user.grants, includedIn(pending)),
     copies: given?.digest === undefined,
     limit: !given || applied.limit !== user.maxConnections,
@@ -125,9 +132,15 @@ function dueWithoutRecord(
 }
 
 function parseGiven(json: string | undefined): GivenRecord {
-  const { digest, grants, copied, ...rest } = jsonIn<Partial<GivenRecord>>(json) ?? {};
+  const { digest, grants, copied, settled, ...rest } = jsonIn<Partial<GivenRecord>>(json) ?? {};
   // MySQL stores the first attribute of an account as it is, so a cleared digest can be null.
-  return { ...rest, digest: digest ?? undefined, grants: validGrants(grants), copied: validGrants(copied) };
+  return {
+    ...rest,
+    digest: digest ?? undefined,
+    grants: validGrants(grants),
+    copied: validGrants(copied),
+    settled: validGrants(settled),
+  };
 }
 
 /**

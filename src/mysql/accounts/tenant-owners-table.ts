@@ -122,6 +122,8 @@ export const writeClaim = (session: MemberSession, { kind, name, claim }: Owner)
     `UPDATE ${OWNERS} SET claim = ${quoteClaim(claim)} WHERE kind = ${quoteText(kind)} AND name = ${quoteText(name)}`,
   );
 
+export type LockOwner = 'operator' | 'administrator' | 'none';
+
 /** The record of what the operator has applied to a tenant's account, stored in the owners table. */
 export interface AccountRecord {
   /**
@@ -134,11 +136,12 @@ export interface AccountRecord {
    */
   readonly fingerprint?: string | undefined;
   /**
-   * True if the operator has locked the account, and so may unlock it. It is set before the lock is.
+   * Whose lock the account has. The operator records its own before it locks, and lifts no other. It records
+   * an administrator's when it finds it, so that the lock also holds on a restore or a standby.
    *
    * Legacy (data of b9a49cb): That release does not record its locks, so this is undefined in its records.
    */
-  readonly isLockedByOperator?: boolean | undefined;
+  readonly lock?: LockOwner | undefined;
   readonly databases: readonly RecordedAccess[];
 }
 
@@ -171,8 +174,8 @@ type StoredRecord = Omit<AccountRecord, 'databases'> &
 function parseRecord(json: string | null | undefined): AccountRecord | undefined {
   const stored = jsonIn<StoredRecord>(json);
   if (!stored) return undefined;
-  const { group, fingerprint, isLockedByOperator, others = [], ...first } = stored;
-  return { group, fingerprint, isLockedByOperator, databases: first.database ? [first, ...others] : [] };
+  const { group, fingerprint, lock, others = [], ...first } = stored;
+  return { group, fingerprint, lock, databases: first.database ? [first, ...others] : [] };
 }
 
 export async function writeRecord(

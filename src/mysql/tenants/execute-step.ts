@@ -10,6 +10,7 @@ import { setPassword } from '../accounts/set-password.ts';
 import {
   type AccountRecord,
   type LiveAccount,
+  type LockOwner,
   type RecordedAccess,
   readAccount,
   readOwners,
@@ -51,7 +52,7 @@ export async function executeStep(step: TenantStep, primary: StepContext): Promi
     case 'lock':
       return lock(session, step.name);
     case 'recordLock':
-      return recordLock(session, step.name, step.isLockedByOperator);
+      return recordLock(session, step.name, step.lock);
     case 'dropUser':
       return dropUser(session, step.name);
     case 'recreate':
@@ -65,13 +66,13 @@ export async function executeStep(step: TenantStep, primary: StepContext): Promi
 
 /** Locks an account. The lock is recorded first, so that it is known as the operator's after a crash. */
 async function lock(session: MemberSession, name: string): Promise<void> {
-  await recordLock(session, name, true);
+  await recordLock(session, name, 'operator');
   await session.server.query(`ALTER USER ${accountOf(name)} ACCOUNT LOCK`);
 }
 
-async function recordLock(session: MemberSession, name: string, isLockedByOperator: boolean): Promise<void> {
+async function recordLock(session: MemberSession, name: string, owner: LockOwner): Promise<void> {
   const record = (await readOwners(session, name))[0]?.record;
-  if (record) await writeRecord(session, name, { ...record, isLockedByOperator });
+  if (record) await writeRecord(session, name, { ...record, lock: owner });
 }
 
 /**
@@ -102,7 +103,7 @@ async function recreate(name: string, { session, group }: StepContext): Promise<
   }));
   for (const { database, grants } of databases)
     await runSteps(session, name, diffAccess({ name, grants }, database, undefined, state).steps);
-  await writeRecord(session, name, { group, isLockedByOperator: true, databases });
+  await writeRecord(session, name, { ...takenOver(owner?.record, group), databases });
 }
 
 async function runSteps(
@@ -118,12 +119,15 @@ const accessTo = (database: string, record: AccountRecord | undefined): Recorded
 
 /**
  * Returns the fields with which this Mysql rewrites a record. A restore or a seed has locked every account
- * that another Mysql has recorded, so that lock counts as the operator's.
+ * that another Mysql has recorded, so that lock counts as the operator's, unless an administrator's is known.
  */
-const takenOver = (record: AccountRecord | undefined, group: string): Omit<AccountRecord, 'databases'> => ({
-  group,
-  isLockedByOperator: record && record.group === group ? record.isLockedByOperator : record !== undefined,
-});
+function takenOver(record: AccountRecord | undefined, group: string): Omit<AccountRecord, 'databases'> {
+  if (!record) return { group, lock: 'none' };
+  return {
+    group,
+    lock: record.group === group || record.lock === 'administrator' ? record.lock : 'operator',
+  };
+}
 
 /** MySQL's error number for a REVOKE of a grant that does not exist (ER_NONEXISTING_GRANT). */
 const NO_SUCH_GRANT = 1141;
@@ -166,12 +170,13 @@ async function setAndLogIn(step: SetUser, primary: StepContext): Promise<void> {
       : await setAccount(step, { live, state, difference }, login, primary);
   const isLocked = live?.isLocked === true;
   if (isLocked && step.unlocks) await runStep(session.server, name, { do: 'unlock' });
-  if (record.isLockedByOperator || record.group !== group) {
-    record = { ...record, group, isLockedByOperator: false };
+  const lockOwner = isLocked && !step.unlocks ? 'administrator' : 'none';
+  if (record.lock !== lockOwner || record.group !== group) {
+    record = { ...record, group, lock: lockOwner };
     await writeRecord(session, name, record);
   }
   // An administrator's lock stays, so the test login waits until it is lifted.
-  if (isLocked && !step.unlocks) return;
+  if (lockOwner === 'administrator') return;
   await grantProbeIfProven(session.server, [name]);
   await logIn(login, step.database).catch((error: unknown) => {
     throw serverError(error) === undefined ? error : new LoginRefused(error);
@@ -179,7 +184,7 @@ async function setAndLogIn(step: SetUser, primary: StepContext): Promise<void> {
   const databases = record.databases.map(
     (one): RecordedAccess => (one.database === step.database ? { ...one, hasLoggedIn: true } : one),
   );
-  await writeRecord(session, name, { ...record, isLockedByOperator: false, databases });
+  await writeRecord(session, name, { ...record, databases });
 }
 
 interface ComparedAccount {

@@ -21,7 +21,7 @@ import {
   stepsFor,
   type TenantStep,
 } from './plan-types.ts';
-import { planUser } from './plan-user.ts';
+import { hasAdministratorLock, planUser } from './plan-user.ts';
 import { ConnectionQuota } from './plan-user-connection-limits.ts';
 import type { TenantProblem, TenantRequest, WantedTenants } from './tenants-interface.ts';
 
@@ -101,15 +101,11 @@ export class AccountPlanner {
     // recorded now, while they can still be told from an administrator's.
     const unrecorded = this.#tenants.filter(
       (one) =>
-        one.isLocked &&
-        !one.copy &&
-        one.record &&
-        one.record.isLockedByOperator === undefined &&
-        !this.#mayLogIn(one),
+        one.isLocked && !one.copy && one.record && one.record.lock === undefined && !this.#mayLogIn(one),
     );
     return [
       ...stepsFor('lock', unwanted),
-      ...unrecorded.map(({ name }): TenantStep => ({ do: 'recordLock', name, isLockedByOperator: true })),
+      ...unrecorded.map(({ name }): TenantStep => ({ do: 'recordLock', name, lock: 'operator' })),
       ...stepsFor('dropUser', leftOver),
       ...stepsFor('recreate', outdated),
       ...this.#revoked,
@@ -280,6 +276,11 @@ export class AccountPlanner {
     if (this.#listing.has(name) || this.#names.ownerOf('user', name)?.namespace !== namespace) return {};
     const account = this.#accountOf(name);
     const stays = `The user ${name} is locked but not dropped, as`;
+    // The team could otherwise drop the account and declare it again, which would lift the lock.
+    if (account && hasAdministratorLock(account))
+      return {
+        warnings: [`${stays} an administrator has locked it: the Mysql's owner can unlock or drop it.`],
+      };
     const defined = this.#definedBy(name).filter((one) => !(absent && isInDatabase(database, one)));
     if (defined.length === 0 && !this.#names.mayDrop('user', name, request)) {
       const warning = `${stays} this object did not have it on this Mysql: the Mysql's owner can drop it with ensure: absent in the Mysql's spec.users.`;

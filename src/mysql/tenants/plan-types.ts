@@ -1,7 +1,7 @@
 /** The input and output types of the tenant planner: the server's state, and the steps of a plan. */
 import type { LiveAccounts } from '../accounts/read-live-accounts.ts';
 import type { StoredObjects } from '../accounts/stored-objects-and-definers.ts';
-import type { AccountRecord, Owner, ServerAccount } from '../accounts/tenant-owners-table.ts';
+import type { AccountRecord, LockOwner, Owner, ServerAccount } from '../accounts/tenant-owners-table.ts';
 import type { WantedUser } from '../members-interface.ts';
 import type { Restriction, TenantOutcome } from './tenants-interface.ts';
 
@@ -42,7 +42,7 @@ export type TenantStep =
   | { readonly do: OnName; readonly name: string }
   | { readonly do: 'setIncarnation'; readonly name: string; readonly incarnation: number }
   /** Records whose lock an account has, if the record does not say so yet. */
-  | { readonly do: 'recordLock'; readonly name: string; readonly isLockedByOperator: boolean }
+  | { readonly do: 'recordLock'; readonly name: string; readonly lock: LockOwner }
   | { readonly do: 'revoke'; readonly name: string; readonly database: string }
   | {
       readonly do: 'setUser';

@@ -35,7 +35,7 @@ export function planUser(
       warnings: [],
     };
   }
-  const isProven = access?.provenDigest === user.digest && !isLocked && !record?.isLockedByOperator;
+  const isProven = access?.provenDigest === user.digest && !isLocked && (record?.lock ?? 'none') === 'none';
   // The proof covers the password and the limit, but only three of the privileges.
   const { isSettled = true, findings = [] } = live
     ? diffAccess({ ...user, maxConnections: account?.limit }, database, record, live)
@@ -48,15 +48,24 @@ export function planUser(
   return { steps: isDone ? [] : [...first, setUser], warnings };
 }
 
+/**
+ * True if the account has an administrator's lock. A copied account was locked by its restore or seed, so
+ * only its record can show such a lock.
+ */
+export const hasAdministratorLock = ({ isLocked, record, copy }: PlannedAccount): boolean =>
+  isLocked && (record?.lock === 'administrator' || (record?.lock === 'none' && !copy));
+
 /** Decides whether any lock on the account is the operator's, and records that if the record does not say. */
 function planLock(
   account: PlannedAccount | undefined,
   isUnanswered: boolean,
 ): { unlocks: boolean; first: TenantStep[] } {
-  // An account without a record was just created, and a copied one was locked by its restore or seed.
-  if (!account?.record || account.copy) return { unlocks: true, first: [] };
-  const { name, isLocked, record } = account;
-  if (!isLocked || record.isLockedByOperator !== undefined)
-    return { unlocks: record.isLockedByOperator === true, first: [] };
-  return { unlocks: isUnanswered, first: [{ do: 'recordLock', name, isLockedByOperator: isUnanswered }] };
+  // An account without a record was just created.
+  if (!account?.record) return { unlocks: true, first: [] };
+  const { name, isLocked, record, copy } = account;
+  // The same plan may lock a copied account, in order to recreate it.
+  if (!isLocked) return { unlocks: copy !== undefined, first: [] };
+  const unlocks = record.lock === undefined && !copy ? isUnanswered : !hasAdministratorLock(account);
+  const lock = unlocks ? 'operator' : 'administrator';
+  return { unlocks, first: copy || record.lock === lock ? [] : [{ do: 'recordLock', name, lock }] };
 }

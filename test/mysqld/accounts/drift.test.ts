@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { before, describe, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { readAccountsChecksum } from '../../../src/mysql/accounts/accounts-checksum.ts';
+import { readManagedChecksum } from '../../../src/mysql/accounts/accounts-checksum.ts';
+import { Session } from '../../../src/mysql/sql/session.ts';
 import { checkOut, RELEASED } from '../../support/release.ts';
 import { DeclaredUsers, PASSWORD, type Spec, statementsIn, wantedFor } from '../support/declared-users.ts';
 import { ACCESS } from '../support/group.ts';
@@ -33,7 +34,7 @@ describe('accounts that differ from their declaration', { skip: noTenants }, () 
       await pod.sql(`CREATE DATABASE ${database}`, `CREATE TABLE ${database}.item (id INT PRIMARY KEY)`);
   });
   const executed = async () => (await pod.sql('SELECT @@global.gtid_executed AS gtids'))[0]?.gtids;
-  const agentChecksum = () => readAccountsChecksum({ rows: (query: string) => pod.sql(query) } as never);
+  const agentChecksum = () => readManagedChecksum({ rows: (query: string) => pod.sql(query) } as never);
   async function withPartialRevokes(work: () => Promise<void>) {
     await pod.sql('SET GLOBAL partial_revokes = ON');
     await work().finally(() => pod.sql('SET GLOBAL partial_revokes = OFF'));
@@ -88,6 +89,43 @@ describe('accounts that differ from their declaration', { skip: noTenants }, () 
     assert.deepEqual(await users.causes(), ['forger Locked', 'forger Revoked']);
     await pod.sql('ALTER USER forger ACCOUNT UNLOCK');
     assert.equal(await users.attempt('forger', WRITE, 'rotated'), DENIED_ON_TABLE);
+  });
+
+  test("a new password for the operator's own account brings no user back, except one that is rotated", async () => {
+    const spec = { users: [{ name: 'leaked' }, { name: 'renewed' }] };
+    await users.apply(spec);
+    await pod.sql('DROP USER leaked, renewed');
+    const rekeyed = { keyId: 'other', passwordDigests: { leaked: 'other', renewed: 'other' } };
+    await users.apply(spec, { renewed: 'rotated' }, { ...rekeyed, published: { renewed: PASSWORD } });
+    assert.deepEqual(await users.causes(), ['leaked Dropped']);
+    assert.equal(await users.attempt('renewed', 'DO 1', 'rotated'), 'ok');
+  });
+
+  test('an account that SQL has dropped and created again is still watched', async () => {
+    await users.apply({ users: [{ name: 'redone' }] });
+    await pod.sql('DROP USER redone');
+    const checksum = await agentChecksum();
+    await pod.sql(`CREATE USER redone IDENTIFIED BY '${PASSWORD}'`);
+    assert.notEqual(await agentChecksum(), checksum);
+    assert.deepEqual(await users.causes(), []);
+  });
+
+  test('an edit that was cut short is finished, and returns no revoked privilege', async (t) => {
+    const user = { name: 'halted', readWrite: ['shop_prod'] };
+    await users.apply({ users: [user] });
+    await pod.sql('REVOKE DELETE ON `shop\\_prod`.* FROM halted');
+    const edited = { users: [{ ...user, readOnly: ['shopxprod'] }] };
+    const { results } = Session.prototype;
+    const cut = t.mock.method(Session.prototype, 'results', function (this: Session, statement: string) {
+      return statement.startsWith('GRANT')
+        ? Promise.reject(new Error('lost'))
+        : results.call(this, statement);
+    });
+    await assert.rejects(users.apply(edited), /lost/);
+    cut.mock.restore();
+    await users.apply(edited);
+    assert.equal(await users.attempt('halted', READ_LOOKALIKE), 'ok');
+    assert.equal(await users.attempt('halted', WRITE), DENIED_ON_TABLE);
   });
 
   test('a password is announced two weeks before it expires, and not earlier', async () => {
@@ -207,12 +245,13 @@ describe('accounts that differ from their declaration', { skip: noTenants }, () 
     await check();
   });
 
-  test("an administrator's lock on a tenant stays through a rotation and a removal, until the advice is run", async () => {
+  test("an administrator's lock on a tenant stays through a rotation, a removal and a drop, until the advice is run", async () => {
     await apply([live('a/held')]);
     await pod.sql('ALTER USER held ACCOUNT LOCK');
     const rotated = live('a/held', { users: [{ name: 'held', passwordVersion: 2 }] });
     await apply([rotated]);
     await apply([]);
+    await apply([live('a/held', { users: [{ name: 'held', ensure: 'absent' }] })]);
     const { reasons, text, logins } = await apply([rotated]);
     assert.deepEqual(reasons, ['UserLocked']);
     const password = logins[0]?.password;
@@ -220,6 +259,29 @@ describe('accounts that differ from their declaration', { skip: noTenants }, () 
     await pod.sql(...statementsIn(text));
     assert.equal(await users.attempt('held', 'USE held', password), 'ok');
     assert.deepEqual((await apply([rotated])).reasons, ['Ready']);
+  });
+
+  test("a copy keeps an administrator's lock on a tenant, and lifts its own", async () => {
+    const objects = ['exact', 'outdated', 'free'].map((name) => live(`a/${name}`));
+    await apply(objects);
+    await pod.sql('ALTER USER exact ACCOUNT LOCK', 'ALTER USER outdated ACCOUNT LOCK');
+    await apply(objects);
+    // A restore locks every tenant, and a standby may have an account in an earlier state.
+    await pod.sql(
+      'ALTER USER free ACCOUNT LOCK',
+      "ALTER USER outdated IDENTIFIED BY 'earlier'",
+      "UPDATE mysql_operator.owners SET account = JSON_SET(account, '$.group', 'copy') WHERE name IN ('exact', 'outdated', 'free')",
+    );
+    const { reasons, logins } = await apply(objects, {}, { mysql: 'restore' });
+    assert.deepEqual(reasons.toSorted(), ['Ready', 'UserLocked', 'UserLocked']);
+    const outcomes = logins.map(
+      async ({ name, password }) => `${name} ${await users.attempt(name, 'DO 1', password)}`,
+    );
+    assert.deepEqual((await Promise.all(outcomes)).sort(), [
+      `exact ${LOCKED}`,
+      'free ok',
+      `outdated ${LOCKED}`,
+    ]);
   });
 
   test('a narrower host beside a tenant is named, and stops neither its account nor its rotations', async () => {

@@ -41,7 +41,7 @@ describe('the guards of accounts and databases', { skip: noTenants }, () => {
       Object.keys(account as object)
         .sort()
         .join(),
-      'database,digest,fingerprint,grants,group,hasLoggedIn,isLockedByOperator,pattern',
+      'database,digest,fingerprint,grants,group,hasLoggedIn,lock,pattern',
     );
     for (const mayWrite of [false, true])
       assert.deepEqual((await apply([object], {}, { mayWrite })).reasons, ['Ready']);

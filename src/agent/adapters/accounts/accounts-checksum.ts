@@ -1,8 +1,8 @@
 /** Reads the checksum of the accounts that the operator has set up. */
-import { readAccountsChecksum } from '../../../mysql/accounts/accounts-checksum.ts';
+import { readManagedChecksum } from '../../../mysql/accounts/accounts-checksum.ts';
 import type { AccountDriftPort } from '../../tasks/accounts/notify-on-drift.ts';
 import type { PodContext } from '../shared-dependencies.ts';
 
 export const accountDriftPort = ({ server }: PodContext): AccountDriftPort => ({
-  accountsChecksum: async () => (server.dialect.users ? readAccountsChecksum(server) : ''),
+  accountsChecksum: async () => (server.dialect.users ? readManagedChecksum(server) : ''),
 });

@@ -66,7 +66,8 @@ function ofLogin(shop: Shop, account: Account, password: string): string[] {
 function ofUse(account: Account, { privilege, table, works }: Use, said: string): string[] {
   const grants = grantsFor(privilege, table);
   const among = (set: ReadonlySet<Grant>) => grants.filter((grant) => set.has(grant));
-  const isDeclared = among(account.declared.difference(account.revoked)).length > 0;
+  const declared = among(account.declared.difference(account.revoked));
+  const isDeclared = declared.length > 0;
   const [revoked, bySql] = [among(account.revoked), among(account.bySql)];
   const isNamed = (grant: Grant) => namesGrant(said, grant);
   const use = `${privilege} on ${table}`;
@@ -75,7 +76,10 @@ function ofUse(account: Account, { privilege, table, works }: Use, said: string)
     if (revoked.length > 0) return [`${use} works, although the administrator has revoked it`];
     return grants.some(isNamed) ? [] : [`${use} works, although neither the spec nor SQL grants it`];
   }
-  if (isDeclared) return [`${use} is declared, and is refused`];
+  // A revoked privilege that SQL has given back with a wildcard is hidden by the operator's own grant.
+  const isHidden = (grant: Grant) =>
+    grant.endsWith('shop_prod.*') && account.optional.has(grant) && isNamed(grant);
+  if (isDeclared) return declared.every(isHidden) ? [] : [`${use} is declared, and is refused`];
   if (bySql.length > 0 && !bySql.some(isNamed))
     return [`${use} was granted by SQL and is refused, and no condition names it`];
   return revoked.every(isNamed) ? [] : [`${use} was revoked, and no condition names it`];
