@@ -1,7 +1,8 @@
 /** `npm run bench:accounts`: what watching many accounts costs, compared with an earlier commit. */
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { mkdtempDisposableSync, readdirSync, readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { currentReadyCondition } from '../../src/api/database.ts';
 import { Misused, runScriptCli, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
@@ -97,6 +98,9 @@ async function main(values: Values<typeof OPTIONS>): Promise<number> {
   const seconds = wholeNumber('seconds', values.seconds);
   if (noMysqld) throw new Misused(noMysqld);
   await using earlier = await Platform.create(checkOut(values.before));
+  // An operator names its folder after the process, so the second one needs another place for it.
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'bench-accounts-'));
+  process.env.TMPDIR = folder.path;
   await using current = await Platform.create(ROOT);
   console.error(`creating ${databases} MysqlDatabases and ${users} users on each`);
   const [before, after] = await Promise.all([

@@ -5,9 +5,15 @@
 import { hash } from 'node:crypto';
 import { OPERATOR_USER } from '../../api/operator-account-names.ts';
 import { jsonIn, type Sql } from '../sql/queryable.ts';
-import { quoteText } from '../sql/quote.ts';
 import { isTableLevel } from './privileges.ts';
-import { DATABASE_FLAGS, EXPIRES_AT, EXPIRY, readMissingTables, SERVER_FLAGS } from './read-live-accounts.ts';
+import {
+  DATABASE_FLAGS,
+  EXPIRES_AT,
+  EXPIRY,
+  isAmong,
+  readMissingTables,
+  SERVER_FLAGS,
+} from './read-live-accounts.ts';
 
 /** Returns an SQL expression for a part of `AppliedAccounts`, the record in the operator's own account. */
 const recorded = (path: string): string =>
@@ -29,11 +35,10 @@ const COLUMNS: Readonly<Record<string, string>> = {
 
 /** Returns the checksum for the accounts of these users. */
 export async function readAccountsChecksum(server: Sql, users: readonly string[]): Promise<string> {
-  // The empty name selects anonymous accounts, which shadow every user.
-  const names = ['', ...users].map(quoteText).join();
+  const isSelected = isAmong(users);
   const sums = Object.entries(COLUMNS).map(
     ([table, columns]) =>
-      `(SELECT SUM(CRC32(CONCAT_WS(' ', User, Host, ${columns}))) FROM mysql.${table} WHERE User IN (${names})) AS sum_${table}`,
+      `(SELECT SUM(CRC32(CONCAT_WS(' ', User, Host, ${columns}))) FROM mysql.${table} WHERE ${isSelected}) AS sum_${table}`,
   );
   const [row] = await server.rows(
     `SELECT ${sums}, ${recorded('users[*].pending[*].on')} AS pending, @@global.partial_revokes AS literal,
@@ -51,4 +56,16 @@ export async function readManagedChecksum(server: Sql): Promise<string> {
   const [row] = await server.rows(MANAGED_USERS);
   const users = new Set([row?.marked, row?.declared].flatMap((list) => jsonIn<string[]>(list) ?? []));
   return users.size > 0 ? readAccountsChecksum(server, [...users]) : '';
+}
+
+/**
+ * Returns a value that is cheaper to read than the checksum, and changes at least whenever that does, except
+ * after a change without the binary log.
+ */
+export async function readAccountsStamp(server: Sql): Promise<string> {
+  const expiring = `SELECT SUM(CRC32(CONCAT(User, ${EXPIRY}))) FROM mysql.user`;
+  const [row] = await server.rows(
+    `SELECT CRC32(@@global.gtid_executed) AS gtids, @@global.partial_revokes AS literal, @@global.default_password_lifetime AS days, (${expiring}) AS expiring`,
+  );
+  return JSON.stringify(row);
 }

@@ -97,7 +97,7 @@ class GrantsComparison {
   difference(): GrantsDifference {
     const { wanted, due, recorded, missingTables, copiesAgain } = this.#given;
     const isDue = includedIn(due);
-    const missing = filterGrants(wanted, (level, privilege) => !this.#holds(this.#row(level), privilege));
+    const missing = this.#notHeld(wanted);
     const grantable = filterGrants(
       missing,
       (level, one) => isDue(level, one) || this.#isMisspelled(level, one),
@@ -112,7 +112,7 @@ class GrantsComparison {
     const wasCopied = includedIn(recorded.copied);
     const isOwn = includedIn(this.#own);
     const hidden = this.#hidden(declared);
-    const stillHidden = filterGrants(hidden, (level, privilege) => !this.#holds(this.#row(level), privilege));
+    const stillHidden = this.#notHeld(hidden);
     const toCopy = filterGrants(
       stillHidden,
       (level, privilege) => copiesAgain || !wasCopied(level, privilege),
@@ -158,6 +158,14 @@ class GrantsComparison {
 
   #spelled(grants: readonly Grant[], isLiteral?: boolean): Grant[] {
     return grants.map(({ on, privileges }) => ({ on: this.#row(on, isLiteral), privileges }));
+  }
+
+  /** Returns the privileges that the account lacks on the rows in which the operator would grant them. */
+  #notHeld(grants: readonly Grant[]): Grant[] {
+    return grants.flatMap((grant) => {
+      const held = this.#given.held.get(this.#row(grant.on)) ?? NONE;
+      return filterGrants([grant], (_, privilege) => !held.has(privilege));
+    });
   }
 
   #holds(row: string, privilege: string): boolean {
@@ -224,12 +232,14 @@ class GrantsComparison {
   }
 }
 
-/** Merges the grants that have the same level and spelling, and sorts their privileges. */
+/** Merges the grants that have the same level and spelling. */
 const merged = (grants: readonly RecordedGrant[]): RecordedGrant[] =>
-  [...Map.groupBy(grants, ({ on, isLiteral }) => `${on} ${isLiteral}`).values()].flatMap((same) => {
-    const privileges = [...new Set(same.flatMap((grant) => grant.privileges))].sort();
-    return same[0] && privileges.length > 0 ? [{ ...same[0], privileges }] : [];
-  });
+  grants.length < 2
+    ? [...grants]
+    : [...Map.groupBy(grants, ({ on, isLiteral }) => `${on} ${isLiteral}`).values()].flatMap((same) => {
+        const privileges = [...new Set(same.flatMap((grant) => grant.privileges))].sort();
+        return same[0] && privileges.length > 0 ? [{ ...same[0], privileges }] : [];
+      });
 
 export const diffGrants = (given: GrantsToCompare, spelling: Spelling): GrantsDifference =>
   new GrantsComparison(given, spelling).difference();

@@ -89,16 +89,23 @@ export const DATABASE_FLAGS: string = flagsOf(ON_DATABASE);
  */
 const IS_NARROWER = "Host NOT IN ('%', '') AND NOT (Host = 'localhost' AND @@global.skip_name_resolve)";
 
-const queriesFor = (users: string): string[] => [
+/** The number of users from which a scan of a grant table is cheaper than a lookup of each in its index. */
+const SCAN_FROM_USERS = 20;
+
+/** Returns an SQL condition for the rows of these users, and of anonymous accounts, which shadow every user. */
+export const isAmong = (users: readonly string[]): string =>
+  `${users.length < SCAN_FROM_USERS ? 'User' : 'CAST(User AS BINARY)'} IN (${['', ...users].map(quoteText)})`;
+
+const queriesFor = (isSelected: string): string[] => [
   `SELECT @@global.partial_revokes AS literal, @@lower_case_table_names > 0 AS folds,
     (SELECT GROUP_CONCAT(PLUGIN_NAME) FROM information_schema.PLUGINS WHERE PLUGIN_TYPE = 'AUTHENTICATION' AND PLUGIN_STATUS = 'ACTIVE') AS plugins`,
   `SELECT User AS user, account_locked AS locked, max_user_connections AS most, plugin, HEX(authentication_string) AS hash,
     DATE_FORMAT(${EXPIRES_AT}, '%Y-%m-%dT%TZ') AS expires, ${EXPIRY} AS expiry, ssl_type AS tls, ${SERVER_FLAGS} AS flags, User_attributes AS attributes
-    FROM mysql.user WHERE Host = '%' AND User IN (${users})`,
-  `SELECT User AS user, Host AS host FROM mysql.user WHERE User IN (${users}) AND ${IS_NARROWER} ORDER BY User, Host`,
-  `SELECT User AS user, CONCAT(Db, '.*') AS level, ${DATABASE_FLAGS} AS flags FROM mysql.db WHERE Host = '%' AND User IN (${users})`,
-  `SELECT User AS user, CONCAT(Db, '.', Table_name) AS level, UPPER(Table_priv) AS names FROM mysql.tables_priv WHERE Host = '%' AND User IN (${users})`,
-  `SELECT USER AS user, '*.*' AS level, PRIV AS names FROM mysql.global_grants WHERE HOST = '%' AND USER IN (${users})`,
+    FROM mysql.user WHERE Host = '%' AND ${isSelected}`,
+  `SELECT User AS user, Host AS host FROM mysql.user WHERE ${isSelected} AND ${IS_NARROWER} ORDER BY User, Host`,
+  `SELECT User AS user, CONCAT(Db, '.*') AS level, ${DATABASE_FLAGS} AS flags FROM mysql.db WHERE Host = '%' AND ${isSelected}`,
+  `SELECT User AS user, CONCAT(Db, '.', Table_name) AS level, UPPER(Table_priv) AS names FROM mysql.tables_priv WHERE Host = '%' AND ${isSelected}`,
+  `SELECT USER AS user, '*.*' AS level, PRIV AS names FROM mysql.global_grants WHERE HOST = '%' AND ${isSelected}`,
 ];
 
 interface Attributes {
@@ -110,9 +117,8 @@ interface Attributes {
 
 /** Reads the accounts `user@%` of these users. A user without an account is missing from the result. */
 export async function readLiveAccounts(server: Sql, users: readonly string[]): Promise<LiveAccounts> {
-  // The empty name selects anonymous accounts, which shadow every user.
   const [[settings] = [], found = [], narrower = [], ...grants] = await Promise.all(
-    queriesFor(['', ...users].map(quoteText).join()).map((query) => server.rows(query)),
+    queriesFor(isAmong(users)).map((query) => server.rows(query)),
   );
   const plugins = String(settings?.plugins).split(',');
   const shadows = Map.groupBy(narrower, ({ user }) => user);

@@ -71,10 +71,20 @@ export const noneIfMissing = (error: unknown): Row[] => {
 
 type OwnerRow = Owner & { readonly record: AccountRecord | undefined };
 
-/** Reads all rows of the owners table, or only the row of `user`. */
-export async function readOwners({ server }: MemberSession, user?: string): Promise<OwnerRow[]> {
+/**
+ * Reads all rows of the owners table, or only the row of `user`. If `withDetails` is false, claims are left
+ * out and records are empty, which is enough to tell who owns a name and much faster.
+ */
+export async function readOwners(
+  { server }: MemberSession,
+  user?: string,
+  withDetails = true,
+): Promise<OwnerRow[]> {
   const only = user ? `WHERE kind = 'user' AND name = ${quoteText(user)}` : '';
-  const found = await server.rows(`SELECT * FROM ${OWNERS} ${only} ORDER BY kind, name`).catch(noneIfMissing);
+  const columns = withDetails ? '*' : "kind, name, namespace, IF(account IS NULL, NULL, '{}') AS account";
+  const found = await server
+    .rows(`SELECT ${columns} FROM ${OWNERS} ${only} ORDER BY kind, name`)
+    .catch(noneIfMissing);
   return found.map(({ kind, name, namespace, claim, account }) => ({
     kind: kind === 'user' ? kind : 'database',
     name: String(name),
@@ -216,18 +226,22 @@ export interface LiveAccount extends ServerAccount {
  */
 export const FORMER_OWNER = '(none)';
 
-/** Reads all accounts of the server, or only `user@%`, and combines each with its row of the owners table. */
+/**
+ * Reads all accounts of the server, or only `user@%`, and combines each with its row of the owners table. The
+ * fingerprint is the costly part, and is empty if `withFingerprint` is false.
+ */
 export async function readAccounts(
   session: MemberSession,
   rows: readonly OwnerRow[],
   user?: string,
+  withFingerprint = true,
 ): Promise<LiveAccount[]> {
   const only = user && quoteText(user);
   const owners = rows.filter(({ kind }) => kind === 'user');
   const byName = new Map(owners.map((owner) => [owner.name, owner]));
   const found =
     await session.server.rows(`SELECT User AS name, Host AS host, account_locked AS locked, User_attributes->'$.metadata.mysqlDatabase' IS NOT NULL AS marked,
-      max_user_connections AS most, ${FINGERPRINT} AS fingerprint FROM mysql.user u ${only ? `WHERE Host = '%' AND User = ${only}` : ''}`);
+      max_user_connections AS most, ${withFingerprint ? FINGERPRINT : "''"} AS fingerprint FROM mysql.user u ${only ? `WHERE Host = '%' AND User = ${only}` : ''}`);
   return found.map(({ name, host, locked, marked, most, fingerprint }) => {
     const owner = String(host) === '%' ? byName.get(String(name)) : undefined;
     const record = owner?.record;

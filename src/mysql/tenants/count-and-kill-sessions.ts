@@ -37,9 +37,10 @@ export async function endStaleSessions(
   const queryRows = (query: string) => session.server.rows(query);
   // Read the sessions first, so that none is newer than the accounts and grants by which it is judged.
   const sessions = await queryRows(`${USER_SESSIONS} ${IDLE_LAST}`);
-  const rows = await readOwners(session);
+  if (sessions.length === 0) return;
+  const rows = await readOwners(session, undefined, false);
   const owners = ownersByKey(rows);
-  const accounts = Map.groupBy(await readAccounts(session, rows), ({ name }) => name);
+  const accounts = Map.groupBy(await readAccounts(session, rows, undefined, false), ({ name }) => name);
   const granted = new Set(
     (await queryRows(GRANTS)).map(({ user, db }) => `${user} ${db}`.replaceAll('\\', '')),
   );

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { before, describe, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { readManagedChecksum } from '../../../src/mysql/accounts/accounts-checksum.ts';
+import { readAccountsStamp, readManagedChecksum } from '../../../src/mysql/accounts/accounts-checksum.ts';
 import { Session } from '../../../src/mysql/sql/session.ts';
 import { checkOut, RELEASED } from '../../support/release.ts';
 import { DeclaredUsers, PASSWORD, type Spec, statementsIn, wantedFor } from '../support/declared-users.ts';
@@ -34,7 +34,8 @@ describe('accounts that differ from their declaration', { skip: noTenants }, () 
       await pod.sql(`CREATE DATABASE ${database}`, `CREATE TABLE ${database}.item (id INT PRIMARY KEY)`);
   });
   const executed = async () => (await pod.sql('SELECT @@global.gtid_executed AS gtids'))[0]?.gtids;
-  const agentChecksum = () => readManagedChecksum({ rows: (query: string) => pod.sql(query) } as never);
+  const server = { rows: (query: string) => pod.sql(query) } as never;
+  const agentChecksum = () => readManagedChecksum(server);
   async function withPartialRevokes(work: () => Promise<void>) {
     await pod.sql('SET GLOBAL partial_revokes = ON');
     await work().finally(() => pod.sql('SET GLOBAL partial_revokes = OFF'));
@@ -132,6 +133,10 @@ describe('accounts that differ from their declaration', { skip: noTenants }, () 
     await users.apply({ users: [{ name: 'aging' }] });
     await pod.sql(...age('aging', 75));
     assert.deepEqual(await users.causes(), []);
+    // The agent's stamp must change although the passing of time is no transaction.
+    const stamp = await readAccountsStamp(server);
+    const later = { rows: (query: string) => pod.sql('SET timestamp = UNIX_TIMESTAMP() + 2 * 86400', query) };
+    assert.notEqual(await readAccountsStamp(later as never), stamp);
     await pod.sql(...age('aging', 77));
     assert.deepEqual(await users.causes(), ['aging PasswordExpiring']);
     assert.equal(await users.attempt('aging', 'DO 1'), 'ok');

@@ -4,20 +4,25 @@ import { PRIMARY, SECONDARY, TaskRun } from '../../../../test/support/agent.ts';
 import { watchingAccounts } from './notify-on-drift.ts';
 
 function aMember(checksum: string) {
-  const server = { checksum, reads: 0 };
+  const server = { checksum, stamp: 'idle', reads: 0 };
   const accountsChecksum = async () => {
     server.reads += 1;
     return server.checksum;
   };
-  return { server, run: new TaskRun((context) => watchingAccounts(context, { accountsChecksum })) };
+  return {
+    server,
+    run: new TaskRun((context) =>
+      watchingAccounts(context, { accountsChecksum, accountsStamp: async () => server.stamp }),
+    ),
+  };
 }
 
 test("the primary's agent notifies once when it starts and once for each change of the accounts", async () => {
   const { server, run } = aMember('one');
   await run.ticks(60, PRIMARY);
-  assert.deepEqual([run.publisher.changeCount, server.reads], [1, 6]);
-  server.checksum = 'two';
-  await run.ticks(60, PRIMARY);
+  assert.deepEqual([run.publisher.changeCount, server.reads], [1, 1]);
+  Object.assign(server, { checksum: 'two', stamp: 'written' });
+  await run.ticks(10, PRIMARY);
   assert.equal(run.publisher.changeCount, 2);
 });
 
@@ -27,4 +32,12 @@ test('a primary without declared accounts notifies nobody, and a secondary reads
   assert.equal(server.reads, 0);
   await run.ticks(30, PRIMARY);
   assert.equal(run.publisher.changeCount, 0);
+});
+
+test('a change that has bypassed the binary log is noticed within five minutes', async () => {
+  const { server, run } = aMember('one');
+  await run.ticks(1, PRIMARY);
+  server.checksum = 'two';
+  await run.ticks(300, PRIMARY);
+  assert.equal(run.publisher.changeCount, 2);
 });
