@@ -92,7 +92,7 @@ const IS_NARROWER = "Host NOT IN ('%', '') AND NOT (Host = 'localhost' AND @@glo
 /** The number of users from which a scan of a grant table is cheaper than a lookup of each in its index. */
 const SCAN_FROM_USERS = 20;
 
-/** Returns an SQL condition for the rows of these users, and of anonymous accounts, which shadow every user. */
+/** Returns an SQL condition for the rows of these users, and of anonymous accounts, which shadow them. */
 export const isAmong = (users: readonly string[]): string =>
   `${users.length < SCAN_FROM_USERS ? 'User' : 'CAST(User AS BINARY)'} IN (${['', ...users].map(quoteText)})`;
 
