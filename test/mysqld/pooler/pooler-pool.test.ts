@@ -281,7 +281,12 @@ describe('the pool', { skip: noMysqld || without('probe', '8.0.21') }, () => {
     const refusal = { errno: 1235, message: new RegExp(`Send KILL QUERY ${id} or KILL ${id} alone`) };
     for (const sql of [`DO 1; KILL QUERY ${id}`, `KILL ${id}; DO 1`, `KILL QUERY ${id} + 0`])
       await assert.rejects(killer.query(sql), refusal, sql);
-    await assert.rejects(killer.execute('KILL QUERY ?', [id]), refusal);
+    // MySQL 9.7 refuses to prepare a KILL with a parameter, and the pooler passes that error on.
+    const direct = await bench.server.sql("PREPARE killing FROM 'KILL QUERY ?'").then(
+      () => undefined,
+      ({ errno }) => ({ errno }),
+    );
+    await assert.rejects(killer.execute('KILL QUERY ?', [id]), direct ?? refusal);
     await assert.rejects(killer.query('DO 1; KILL 999999'), { errno: 1094 });
     const [serverId, ...others] = await bench.sessionsOf('app', "STATE = 'User lock'");
     assert.ok(serverId && others.length === 0);
