@@ -185,7 +185,7 @@ describe('beside the locks of applications', { skip: noTenants }, () => {
       { name: 'first', grants: [{ privileges: ['SELECT'], level: 'my_app.t' }] },
       { name: 'second' },
     ];
-    assert.deepEqual(await refusedOfSpec({ users }), ['spec.users[first]']);
+    assert.deepEqual(await refusedOfSpec({ users }), ['spec.users[first].grants']);
     await pod.sql('SHOW GRANTS FOR second');
     await reader.query('COMMIT');
     await altering;
