@@ -352,7 +352,7 @@ export interface WantedUsers {
   readonly givenOnCopy?: readonly string[];
   /** A keyed digest of each present user's password, by which the server's record recognizes a rotation. */
   readonly passwordDigests?: Readonly<Record<string, string>>;
-  /** The password in each user's connection Secret, if it differs from the wanted one. */
+  /** The password in each connection Secret, by user name. */
   readonly published?: Readonly<Record<string, string>>;
   /**
    * The users whose account an administrator has dropped or given another password, and whose password has

@@ -72,16 +72,18 @@ function passwordsInUse(
   { mysql, bindings }: Observed,
   { status }: AccountDrift,
 ): Pick<WantedUsers, 'published' | 'withheld'> {
-  const rotated = users.flatMap(({ name, password }) => {
-    const published = textIn(bindings[connectionSecretName(mysql.metadata.name, name)], 'password');
-    return published && published !== password ? [[name, published] as const] : [];
-  });
-  const published = Object.fromEntries(rotated);
-  const withheld = (status?.findings ?? [])
-    .filter(
-      ({ user, cause }) =>
-        (cause === 'Dropped' || cause === 'PasswordChanged') && !Object.hasOwn(published, user),
-    )
-    .map(({ user }) => user);
+  const published = Object.fromEntries(
+    users.flatMap(({ name }) => {
+      const password = textIn(bindings[connectionSecretName(mysql.metadata.name, name)], 'password');
+      return password ? [[name, password] as const] : [];
+    }),
+  );
+  const hasLostPassword = (name: string) =>
+    status?.findings?.some(
+      ({ user, cause }) => user === name && (cause === 'Dropped' || cause === 'PasswordChanged'),
+    );
+  const withheld = users.flatMap(({ name, password }) =>
+    hasLostPassword(name) && published[name] === password ? name : [],
+  );
   return { published, withheld };
 }

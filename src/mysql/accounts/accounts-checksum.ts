@@ -8,10 +8,12 @@ import { jsonIn, type Sql } from '../sql/queryable.ts';
 import { isTableLevel } from './privileges.ts';
 import {
   DATABASE_FLAGS,
+  DEFAULT_PLUGIN,
   EXPIRES_AT,
   EXPIRY,
   isAmong,
   readMissingTables,
+  readPlugins,
   SERVER_FLAGS,
 } from './read-live-accounts.ts';
 
@@ -42,13 +44,14 @@ export async function readAccountsChecksum(server: Sql, users: readonly string[]
   );
   const [row] = await server.rows(
     `SELECT ${sums}, ${recorded('users[*].pending[*].on')} AS pending, @@global.partial_revokes AS literal,
-      (SELECT COUNT(*) FROM information_schema.PLUGINS WHERE PLUGIN_TYPE = 'AUTHENTICATION' AND PLUGIN_STATUS = 'ACTIVE') AS plugins`,
+      EXISTS (SELECT 1 FROM mysql.user WHERE ${isSelected} AND plugin <> '${DEFAULT_PLUGIN}') AS unusual`,
   );
+  const plugins = Number(row?.unusual) === 1 ? await readPlugins(server) : [];
   const missing = await readMissingTables(
     server,
     (jsonIn<string[]>(row?.pending) ?? []).filter(isTableLevel),
   );
-  return hash('sha256', JSON.stringify([row, [...missing]])).slice(0, 16);
+  return hash('sha256', JSON.stringify([row, plugins, [...missing]])).slice(0, 16);
 }
 
 /** Returns the checksum for all accounts of spec.users and of MysqlDatabases, or '' if there are none. */

@@ -70,8 +70,8 @@ export async function readDeclaredAccounts(
   // The digests are keyed with the operator's own password. If that has changed, all of them differ, and only
   // a connection Secret with another password shows a rotation.
   const hasNewKey = record?.mysql === wanted.mysql && record?.keyId !== wanted.keyId;
-  const isRotated = ({ name, password }: AppliedUser): boolean =>
-    hasNewKey ? Object.hasOwn(wanted.published ?? {}, name) : password !== wanted.passwordDigests?.[name];
+  const isRotated = ({ name, password }: WantedUser, applied: AppliedUser): boolean =>
+    hasNewKey ? wanted.published?.[name] !== password : applied.password !== wanted.passwordDigests?.[name];
   const accounts = wanted.users.map((declared) => {
     const user = { ...declared, grants: withNamedPrivileges(declared.grants) };
     const live = found.get(user.name);
@@ -79,7 +79,7 @@ export async function readDeclaredAccounts(
     const applied = appliedUsers.get(user.name);
     const isWithheld = !record && (wanted.withheld?.includes(user.name) ?? false);
     const due = applied
-      ? dueAfterEdit(user, given, applied, isRotated(applied))
+      ? dueAfterEdit(user, given, applied, isRotated(user, applied))
       : dueWithoutRecord(user, given, isWithheld);
     return { user, live, given, applied, due, spelling };
   });

@@ -1,4 +1,5 @@
 /** Reads what decides whether accounts can log in, and which privileges they have, from the grant tables. */
+import { noRowsOnServerError } from '../sql/classify-errors.ts';
 import { jsonIn, type Row, type Sql } from '../sql/queryable.ts';
 import { quoteText } from '../sql/quote.ts';
 import type { Spelling } from './diff-grants.ts';
@@ -97,8 +98,7 @@ export const isAmong = (users: readonly string[]): string =>
   `${users.length < SCAN_FROM_USERS ? 'User' : 'CAST(User AS BINARY)'} IN (${['', ...users].map(quoteText)})`;
 
 const queriesFor = (isSelected: string): string[] => [
-  `SELECT @@global.partial_revokes AS literal, @@lower_case_table_names > 0 AS folds,
-    (SELECT GROUP_CONCAT(PLUGIN_NAME) FROM information_schema.PLUGINS WHERE PLUGIN_TYPE = 'AUTHENTICATION' AND PLUGIN_STATUS = 'ACTIVE') AS plugins`,
+  'SELECT @@global.partial_revokes AS literal, @@lower_case_table_names > 0 AS folds',
   `SELECT User AS user, account_locked AS locked, max_user_connections AS most, plugin, HEX(authentication_string) AS hash,
     DATE_FORMAT(${EXPIRES_AT}, '%Y-%m-%dT%TZ') AS expires, ${EXPIRY} AS expiry, ssl_type AS tls, ${SERVER_FLAGS} AS flags, User_attributes AS attributes
     FROM mysql.user WHERE Host = '%' AND ${isSelected}`,
@@ -107,6 +107,19 @@ const queriesFor = (isSelected: string): string[] => [
   `SELECT User AS user, CONCAT(Db, '.', Table_name) AS level, UPPER(Table_priv) AS names FROM mysql.tables_priv WHERE Host = '%' AND ${isSelected}`,
   `SELECT USER AS user, '*.*' AS level, PRIV AS names FROM mysql.global_grants WHERE HOST = '%' AND ${isSelected}`,
 ];
+
+/** The authentication plugin that every server has. */
+export const DEFAULT_PLUGIN = 'caching_sha2_password';
+
+/**
+ * Returns the loaded authentication plugins, or none if they are unknown. The query needs a temporary table
+ * on disk, so it fails on a full volume, and is sent only if an account has another plugin than the default.
+ */
+export async function readPlugins(server: Sql): Promise<string[]> {
+  const query =
+    "SELECT PLUGIN_NAME AS name FROM information_schema.PLUGINS WHERE PLUGIN_TYPE = 'AUTHENTICATION' AND PLUGIN_STATUS = 'ACTIVE'";
+  return (await server.rows(query).catch(noRowsOnServerError)).map(({ name }) => String(name));
+}
 
 interface Attributes {
   readonly additional_password?: string;
@@ -120,7 +133,7 @@ export async function readLiveAccounts(server: Sql, users: readonly string[]): P
   const [[settings] = [], found = [], narrower = [], ...grants] = await Promise.all(
     queriesFor(isAmong(users)).map((query) => server.rows(query)),
   );
-  const plugins = String(settings?.plugins).split(',');
+  const plugins = found.some(({ plugin }) => plugin !== DEFAULT_PLUGIN) ? await readPlugins(server) : [];
   const shadows = Map.groupBy(narrower, ({ user }) => user);
   const grantsByUser = Map.groupBy(grants.flat(), ({ user }) => user);
   const stateOf = (row: Row): AccountState => {
@@ -131,7 +144,7 @@ export async function readLiveAccounts(server: Sql, users: readonly string[]): P
       isLocked: row.locked === 'Y',
       limit: Number(row.most),
       plugin: String(row.plugin),
-      isPluginLoaded: plugins.includes(String(row.plugin)),
+      isPluginLoaded: plugins.length === 0 || plugins.includes(String(row.plugin)),
       hashes: retained ? [hash, Buffer.from(retained).toString('hex')] : [hash],
       expiresAt: row.expires ?? undefined,
       expiry: (row.expiry ?? undefined) as AccountState['expiry'],

@@ -18,7 +18,7 @@ interface Change {
    * True to keep the old password as the secondary one, for applications that have not read the new one yet.
    */
   readonly retainsOld: boolean;
-  /** The password in the user's connection Secret, if that is known to differ from the new one. */
+  /** The password in the user's connection Secret, if it has one. */
   readonly published?: string | undefined;
   /** Tries a login with the password. This is the fallback when the stored hash cannot be checked. */
   admits(): Promise<boolean>;
@@ -37,7 +37,8 @@ export async function setPassword(
   const identified = `IDENTIFIED BY ${quoteText(password)}`;
   // If the connection Secret has not followed the last rotation, it holds the retained password. A change
   // without RETAIN leaves that one valid, so that no number of rotations locks the applications out.
-  const mustKeepRetained = published !== undefined && matches(published, retained) === true;
+  const mustKeepRetained =
+    published !== undefined && published !== password && matches(published, retained) === true;
   if (!retainsOld) await alter('DISCARD OLD PASSWORD');
   else if (!mustKeepRetained) {
     try {

@@ -97,7 +97,11 @@ describe('accounts that differ from their declaration', { skip: noTenants }, () 
     await users.apply(spec);
     await pod.sql('DROP USER leaked, renewed');
     const rekeyed = { keyId: 'other', passwordDigests: { leaked: 'other', renewed: 'other' } };
-    await users.apply(spec, { renewed: 'rotated' }, { ...rekeyed, published: { renewed: PASSWORD } });
+    await users.apply(
+      spec,
+      { renewed: 'rotated' },
+      { ...rekeyed, published: { leaked: PASSWORD, renewed: PASSWORD } },
+    );
     assert.deepEqual(await users.causes(), ['leaked Dropped']);
     assert.equal(await users.attempt('renewed', 'DO 1', 'rotated'), 'ok');
   });
