@@ -11,11 +11,11 @@ recipe=$(
     case $option in
       --datadir=* | --tmpdir=*) ;;
       --defaults-file=* | --init-file=*) cat "${option#*=}" ;;
-      *) echo "$option" ;;
+      *) echo "${option//"$here"/}" ;; # Each test run has its own folder of links.
     esac
   done | cksum
 )
-template=$here/data-${recipe// /-}
+template=$here/initialized/${recipe// /-}
 # Test files that start together wait for the first one, instead of all initialising the same directory.
 exec 9>"$template.lock"
 [ -d "$template" ] || flock 9

@@ -3,17 +3,21 @@
  * hundred data directories that are nearly all alike.
  */
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, statSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { TEST_TOOLS } from '../../support/tools.ts';
 
 /**
  * Returns a folder that links to the programs in `folder`, but whose mysqld initialises each kind of data
- * directory only once in a test run.
+ * directory only once. The results stay in TEST_TOOLS, for as long as that mysqld is not replaced.
  */
 export function withCachedInitialize(folder: string | undefined): string | undefined {
   const { TEST_TEMPLATES } = process.env;
-  if (!folder || !TEST_TEMPLATES || !existsSync(folder)) return folder;
-  const cached = join(TEST_TEMPLATES, createHash('sha256').update(folder).digest('hex').slice(0, 8));
+  if (!folder || !TEST_TEMPLATES || !existsSync(join(folder, 'mysqld'))) return folder;
+  const identity = `${resolve(folder)} ${statSync(join(folder, 'mysqld')).ctimeMs}`;
+  const key = createHash('sha256').update(identity).digest('hex').slice(0, 8);
+  const cached = join(TEST_TEMPLATES, key);
+  const results = join(TEST_TOOLS, 'initialized', key);
   const link = (target: string, name: string): void => {
     try {
       symlinkSync(target, join(cached, name));
@@ -22,7 +26,8 @@ export function withCachedInitialize(folder: string | undefined): string | undef
       if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
     }
   };
-  mkdirSync(cached, { recursive: true });
+  for (const path of [cached, results]) mkdirSync(path, { recursive: true });
+  link(results, 'initialized');
   for (const name of readdirSync(folder))
     link(resolve(folder, name), name === 'mysqld' ? 'mysqld.real' : name);
   link(join(import.meta.dirname, 'cached-initialize.sh'), 'mysqld');

@@ -14,7 +14,7 @@ import { type Connection, createConnection } from 'mysql2/promise';
 import { passwordKey } from '../../../src/api/secret-keys-and-values.ts';
 import { scriptKeys } from '../../../src/controller/desired/config-map-scripts.ts';
 import type { TlsKeyPair } from '../../../src/controller/desired/validate-tls-key-pair.ts';
-import { Container, podsFolder } from '../../../src/dev/fakes/processes/index.ts';
+import { Container, podsFolder, SMALL_BUFFERS } from '../../../src/dev/fakes/processes/index.ts';
 import { programPath } from '../../../src/dev/paths.ts';
 import { initCnf, myCnf } from '../../../src/mysql/config/my-cnf.ts';
 import type { Config } from '../../../src/mysql/config/validate-and-render-options.ts';
@@ -34,9 +34,7 @@ const SMALL = [
   'innodb_buffer_pool_size=32M',
   'loose_innodb_redo_log_capacity=16M',
   'max_connections=40',
-  'innodb_log_buffer_size=8M',
-  'performance_schema_digests_size=2000',
-  'performance_schema_events_statements_history_long_size=100',
+  ...SMALL_BUFFERS,
 ];
 
 /** The agents share a compile cache, so that each one need not strip the types from its source again. */

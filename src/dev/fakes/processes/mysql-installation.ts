@@ -31,6 +31,20 @@ export function installationIn(folder: string | undefined): Installation | undef
 const CHARACTER_SET = 'character_set_server=utf8mb4';
 
 /**
+ * Smaller buffers for a server without a memory limit, since several share one machine. mysqld clears these
+ * buffers at every start, which by default takes a third of its time. No client notices their size.
+ */
+export const SMALL_BUFFERS: readonly string[] = [
+  'innodb_log_buffer_size=8M',
+  'loose_innodb_doublewrite_pages=8',
+  'performance_schema_digests_size=2000',
+  'performance_schema_hosts_size=20',
+  ...['stages', 'statements', 'transactions', 'waits'].map(
+    (kind) => `performance_schema_events_${kind}_history_long_size=100`,
+  ),
+];
+
+/**
  * Returns the installation's options for a pod with this my.cnf, whose own entries override them. If it sets
  * a utf8mb3 collation, the build's character set stays, because mysqld would refuse to start with utf8mb4.
  */

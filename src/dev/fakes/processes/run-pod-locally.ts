@@ -26,7 +26,7 @@ import {
 import { LOOPBACK_HOST, type PortRegistry } from './allocate-tcp-ports.ts';
 import { Mount } from './atomic-config-mount.ts';
 import { Container, killGroup, nextBackoff, spawnGuarded } from './container-process-group.ts';
-import { optionsBefore } from './mysql-installation.ts';
+import { optionsBefore, SMALL_BUFFERS } from './mysql-installation.ts';
 import type { ProcessesOptions } from './runtime-options.ts';
 import { Sidecar } from './supervise-sidecar.ts';
 
@@ -431,7 +431,11 @@ export class PodProcesses implements RunningContainers {
       MYSQLD: installation.mysqld,
       MYSQL: installation.mysql,
       MYSQLD_INIT_OPTIONS: installation.options.map((option) => `--${option}`).join(' '),
-      EXTRA_CONFIG: [...this.#serverOptions, `bind_address=${LOOPBACK_HOST}`].join('\n'),
+      EXTRA_CONFIG: [
+        ...this.#serverOptions,
+        ...(this.#cgroup ? [] : SMALL_BUFFERS),
+        `bind_address=${LOOPBACK_HOST}`,
+      ].join('\n'),
       CGROUP: this.#cgroup?.mount ?? join(folder, 'cgroup'),
       TERMINATION_LOG: join(folder, 'termination-log'),
       ...env(),
