@@ -7,7 +7,7 @@ import { longestFirst, recordDurations } from './durations.ts';
 import { concurrencyOf, filesOf, SUITES } from './suites.ts';
 import { scaled } from './support/eventually.ts';
 import { temporaryFolder } from './support/folder.ts';
-import { conclude, ROOT, runFiles } from './support/run-files.ts';
+import { conclude, runFiles } from './support/run-files.ts';
 
 /** The test suites that need no real servers. `--only` searches the files of both, whichever one is run. */
 const ON_FAKES = ['unit', 'simulation'];
@@ -39,14 +39,12 @@ function preferTmpfs(): void {
   if (Math.min(bavail * bsize, totalmem() / 2) >= MIN_TMPFS_BYTES) process.env.TMPDIR ??= TMPFS;
 }
 
-/**
- * Makes agents and Jobs run from their bundles, as in the image. They start hundreds of times, and a bundle
- * loads in a third of the time.
- */
-async function useBundles(folder: string): Promise<void> {
-  const { bundle } = await import('../src/tools/build/bundle.ts');
-  await bundle(ROOT, folder);
-  process.env.TEST_BUNDLES = folder;
+/** Builds the bundles that a suite runs. Only those suites load the bundler. */
+async function useBundles(suite: string, folder: string): Promise<void> {
+  if (suite !== 'mysqld' && suite !== 'integration') return;
+  const { usePluginBundle, useProgramBundles } = await import('./support/test-bundles.ts');
+  await usePluginBundle(folder);
+  if (suite === 'mysqld') await useProgramBundles(join(folder, 'bundles'));
 }
 
 const helpOf = (suite: string): string => `npm run test:${suite} -- [options]
@@ -90,12 +88,12 @@ async function main({
   });
   const [shard = 1, shards = 1] = process.env.SHARD?.split('/').map(Number) ?? [];
   const share = (chosen ?? all).filter((_, index) => index % shards === shard - 1);
-  const files = suite === 'mysqld' ? longestFirst(share) : share;
+  const files = isOnFakes ? share : longestFirst(share);
   if (suite === 'mysqld') preferTmpfs();
   // In this folder, test/mysqld/support/template.ts shares data directories among the test processes.
   using templates = temporaryFolder();
   process.env.TEST_TEMPLATES = templates.path;
-  if (suite === 'mysqld') await useBundles(join(templates.path, 'bundles'));
+  await useBundles(suite, templates.path);
   const durations: Record<string, number> = {};
   const code = conclude(
     await runFiles({

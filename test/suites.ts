@@ -33,7 +33,7 @@ export function filesOf(suite: string): readonly string[] {
  * These suites run more processes than there are cores, because unit tests often wait for sockets and timers,
  * and real servers for elections and joins.
  */
-const CONCURRENCY: Readonly<Record<string, number>> = { unit: 3, mysqld: 4 };
+const CONCURRENCY: Readonly<Record<string, number>> = { unit: 3, mysqld: 5 };
 
 /** Returns how many test processes of a suite it takes to keep two cores busy. */
 export const concurrencyOf = (suite: string): number => CONCURRENCY[suite] ?? 2;

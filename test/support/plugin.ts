@@ -1,4 +1,4 @@
-/** Runs `kubectl mysql` from its source. */
+/** Runs `kubectl mysql` from the bundle that test/run.ts has built, or else from its source. */
 import assert from 'node:assert/strict';
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { buffer, text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 
-const MAIN = fileURLToPath(new URL('../../src/plugin/main.ts', import.meta.url));
+const MAIN = process.env.TEST_PLUGIN ?? fileURLToPath(new URL('../../src/plugin/main.ts', import.meta.url));
 
 /** Writes an executable `kubectl-mysql` into `folder`, where kubectl finds it if that is on the PATH. */
 export const installPlugin = (folder: string): void =>

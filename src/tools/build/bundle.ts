@@ -76,6 +76,9 @@ const common = {
   metafile: true,
 } as const;
 
+/** The options of esbuild for a program, whose bundle must lie beside those of the on-demand modules. */
+export const PROGRAM_OPTIONS = { ...common, plugins: [externalizeOnDemand, substituteModules] };
+
 export interface Bundled {
   readonly name: BundleName;
   readonly file: string;
@@ -101,10 +104,7 @@ export async function bundle(root: string, folder: string): Promise<readonly Bun
     return { name, file, bytes: statSync(file).size, inputs: Object.keys(metafile.inputs) };
   };
   const programs = PROGRAMS.map((name) =>
-    of(name, {
-      entryPoints: [join(root, `functions/${name}/main.ts`)],
-      plugins: [externalizeOnDemand, substituteModules],
-    }),
+    of(name, { ...PROGRAM_OPTIONS, entryPoints: [join(root, `functions/${name}/main.ts`)] }),
   );
   const onDemand = (Object.keys(ON_DEMAND) as OnDemand[]).map((name) =>
     of(name, {

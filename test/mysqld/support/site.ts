@@ -10,8 +10,7 @@ import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import { conditionOf, type Mysql, type MysqlSpec } from '../../../src/api/mysql.ts';
 import { API_VERSION, KIND, LABEL } from '../../../src/api/object-names-labels-and-ports.ts';
 import { KubernetesClient } from '../../../src/kubernetes/client.ts';
-import { kubeconfigCredentials } from '../../../src/kubernetes/credentials.ts';
-import { sender } from '../../../src/kubernetes/request.ts';
+import { type Send, sender } from '../../../src/kubernetes/request.ts';
 import { eventually } from '../../support/eventually.ts';
 import { type PluginRun, runPlugin } from '../../support/plugin.ts';
 import { requires } from '../../support/requires.ts';
@@ -24,24 +23,31 @@ export const noSite: string | false =
 
 export type Rows = Record<string, unknown>[];
 
+const MYSQLS = `/apis/${API_VERSION}/namespaces/default/mysqls`;
+/** The requests of `kubectl apply --server-side --force-conflicts` and `kubectl patch --type=merge`. */
+const APPLY = {
+  contentType: 'application/apply-patch+yaml',
+  query: { fieldManager: 'kubectl', fieldValidation: 'Strict', force: 'true' },
+};
+const MERGE = { contentType: 'application/merge-patch+json', query: { fieldManager: 'kubectl-patch' } };
+
 export class Site implements AsyncDisposable {
   readonly #start: Start;
   readonly kubeconfig: string;
+  readonly #send: Send;
   readonly #client: KubernetesClient;
 
-  private constructor(start: Start, kubeconfig: string, client: KubernetesClient) {
-    [this.#start, this.kubeconfig, this.#client] = [start, kubeconfig, client];
+  private constructor(start: Start, kubeconfig: string, send: Send) {
+    [this.#start, this.kubeconfig, this.#send] = [start, kubeconfig, send];
+    this.#client = new KubernetesClient({ send, clock: () => new Date(), instance: 'test' });
   }
 
   static async create(...options: string[]): Promise<Site> {
     const start = new Start('--no-sample', ...options);
     const kubeconfig = String((await start.reported('kubeconfig')).kubeconfig);
-    const send = sender(await kubeconfigCredentials(kubeconfig));
-    return new Site(
-      start,
-      kubeconfig,
-      new KubernetesClient({ send, clock: () => new Date(), instance: 'test' }),
-    );
+    // Read the address directly, because the official client takes half a second to load.
+    const server = /server: (.+)/.exec(await readFile(kubeconfig, 'utf8'))?.[1] ?? assert.fail(kubeconfig);
+    return new Site(start, kubeconfig, sender({ server: new URL(server), options: async () => ({}) }));
   }
 
   /** Everything that the operator has printed: events, reconciles and their failures. */
@@ -62,7 +68,7 @@ export class Site implements AsyncDisposable {
   }
 
   async apply(name: string, spec: Partial<MysqlSpec>): Promise<void> {
-    await this.#apply({
+    await this.#patch(`${MYSQLS}/${name}`, APPLY, {
       apiVersion: API_VERSION,
       kind: KIND,
       metadata: { name },
@@ -71,19 +77,22 @@ export class Site implements AsyncDisposable {
   }
 
   async setSecret(name: string, stringData: Readonly<Record<string, string>>): Promise<void> {
-    await this.#apply({ apiVersion: 'v1', kind: 'Secret', metadata: { name }, stringData });
-  }
-
-  #apply(object: object): Promise<string> {
-    return this.kubectl(['apply', '--server-side', '--force-conflicts', '-f', '-'], JSON.stringify(object));
+    const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name }, stringData };
+    await this.#patch(`/api/v1/namespaces/default/secrets/${name}`, APPLY, secret);
   }
 
   async put(...items: object[]): Promise<void> {
-    for (const item of items) await this.#apply(item);
+    for (const item of items)
+      await this.kubectl(['apply', '--server-side', '--force-conflicts', '-f', '-'], JSON.stringify(item));
   }
 
   async patch(name: string, spec: object): Promise<void> {
-    await this.kubectl(['patch', 'mysql', name, '--type=merge', '-p', JSON.stringify({ spec })]);
+    await this.#patch(`${MYSQLS}/${name}`, MERGE, { spec });
+  }
+
+  /** Sends the request that kubectl would send, which saves a process for the most frequent changes. */
+  async #patch(path: string, kind: typeof APPLY | typeof MERGE, body: object): Promise<void> {
+    await this.#send({ method: 'PATCH', path, body, ...kind }, AbortSignal.timeout(60_000));
   }
 
   /** Deletes a Mysql with its pods and volumes. Its credentials Secret is retained. */

@@ -2,13 +2,16 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { eventually } from '../../support/eventually.ts';
 import { INSTALLED } from './installation.ts';
 import { sqlAs } from './pod.ts';
 
-const MAIN = new URL('../../../src/dev/local/main.ts', import.meta.url).pathname;
+const { TEST_BUNDLES } = process.env;
+const MAIN = TEST_BUNDLES
+  ? join(TEST_BUNDLES, 'start.cjs')
+  : join(import.meta.dirname, '../../../src/dev/local/main.ts');
 
 type Line = Readonly<Record<string, unknown>>;
 
