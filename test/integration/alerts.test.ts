@@ -30,10 +30,11 @@ const rules = spec.groups.flatMap((group) => group.rules);
 
 /**
  * Maps each series to its value at every minute, in promtool's notation. The clock of promtool begins at 0,
- * and the alerts are evaluated after three hours.
+ * and the alerts are checked after 75 minutes. That covers the windows of an hour, and every further minute
+ * would cost an evaluation of all rules in each case.
  */
 type Series = Readonly<Record<string, string>>;
-const MINUTES = 3 * 60;
+const MINUTES = 75;
 const always = (value: number): string => `${value}x${MINUTES}`;
 /** Returns a constant timestamp that is this many minutes old when the alerts are evaluated. */
 const since = (minutes: number): string => always((MINUTES - minutes) * 60);
@@ -214,7 +215,7 @@ const CASES: readonly (readonly [string, Series, readonly string[]])[] = [
     but({ [DIFFERING]: `0x${MINUTES - 30} 2 0x30` }),
     ['MysqlRestoreDiffers'],
   ],
-  ['a difference that was cleared hours ago', but({ [DIFFERING]: `2x30 0x${MINUTES - 30}` }), []],
+  ['a difference that was cleared over an hour ago', but({ [DIFFERING]: `2x5 0x${MINUTES - 5}` }), []],
   [
     'a pooler without pods',
     but({
@@ -326,7 +327,7 @@ const CASES: readonly (readonly [string, Series, readonly string[]])[] = [
   ['a full volume of somebody else', but(volume('data-kafka-0', always(5))), []],
   [
     'a new member whose clone fills half of its volume',
-    but(volume('data-shop-1', `_x90 100-5x10 50x80`)),
+    but(volume('data-shop-1', `_ 100-5x10 50x${MINUTES - 10}`)),
     [],
   ],
 ];
@@ -353,8 +354,6 @@ describe('the alerts', () => {
     skip: withoutPromtool,
   }, async () => {
     const folder = mkdtempSync(join(tmpdir(), 'alerts-'));
-    // Give the case of a paused Mysql only one series, because simulating a whole day takes promtool longer
-    // than all other cases together.
     const paused = { [`mysql_cluster_paused{${SHOP}}`]: `1x${25 * 60}` };
     const all = [
       ...CASES,
@@ -374,10 +373,16 @@ describe('the alerts', () => {
     }));
     // Both files must be YAML, and JSON is valid YAML.
     writeFileSync(join(folder, 'rules.yaml'), JSON.stringify(spec));
-    const whole = { rule_files: ['rules.yaml'], evaluation_interval: '1m', tests };
-    writeFileSync(join(folder, 'tests.yaml'), JSON.stringify(whole));
+    const fileOf = (interval: string, some: typeof tests): string => {
+      const file = join(folder, `every-${interval}.yaml`);
+      const whole = { rule_files: ['rules.yaml'], evaluation_interval: interval, tests: some };
+      writeFileSync(file, JSON.stringify(whole));
+      return file;
+    };
+    // The last case lasts a whole day, so its rules are evaluated less often.
+    const files = [fileOf('1m', tests.slice(0, -1)), fileOf('30m', tests.slice(-1))];
     try {
-      await run(PROMTOOL, ['test', 'rules', join(folder, 'tests.yaml')]);
+      await run(PROMTOOL, ['test', 'rules', ...files], { env: { ...process.env, GOGC: '400' } });
     } catch (error) {
       const { stdout, stderr } = error as { stdout: string; stderr: string };
       assert.fail(stdout + stderr);
