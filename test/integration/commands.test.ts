@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import manifest from '../../package.json' with { type: 'json' };
 import { API_VERSION, KIND } from '../../src/api/object-names-labels-and-ports.ts';
+import { nameOf, namespaceOf } from '../../src/dev/fakes/kubernetes/index.ts';
 import { parseOptions } from '../../src/dev/local/options.ts';
 import { Printer } from '../../src/dev/local/output/printer.ts';
 import { type Embedded, startEmbedded } from '../../src/dev/local/start-embedded-operator.ts';
@@ -97,12 +98,20 @@ describe('the commands of', { skip: withoutKubectl }, () => {
     rmSync(folder, { recursive: true });
   });
 
+  /** Deletes all Mysqls, whose members and agents would otherwise keep running during every later page. */
+  const deleteMysqls = (): void => {
+    const { cluster } = embedded;
+    for (const mysql of cluster.api.list(cluster.api.kindOf(API_VERSION, KIND)))
+      deleteObject(cluster, API_VERSION, KIND, { namespace: namespaceOf(mysql), name: nameOf(mysql) });
+  };
+
   const hasCommands = ({ steps }: Section) => steps.some((step) => typeof step === 'string');
   for (const page of pages) {
     const sections = sectionsOf(page);
     if (!sections.some(hasCommands)) continue;
     test(page.page, async (whole) => {
       const read = await aReader(embedded, folder, page.page, TROUBLES);
+      whole.after(deleteMysqls);
       let skip: string | false = false;
       for (const section of sections) {
         if (!hasCommands(section)) {
