@@ -21,7 +21,7 @@ function aMachine(scripts: Readonly<Record<string, string>> = {}) {
   for (const name of ['bash', 'cat', 'mkdir']) symlinkSync(`/bin/${name}`, join(bin, name));
   for (const [name, script] of Object.entries(scripts))
     writeFileSync(join(bin, name), `#!/bin/bash\n${script}\n`, { mode: 0o755 });
-  const env = { PATH: bin, HOME: folder.path };
+  const env = { PATH: bin, HOME: folder.path, NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE };
   const run = (program: string, ...args: string[]) =>
     spawnSync(program, args, { cwd: ROOT, env, encoding: 'utf8', timeout: TIMEOUT_MS });
   return {

@@ -47,7 +47,10 @@ function commandsIn(path: string, pattern: RegExp): string {
 
 test('without kubectl, npm run release says what is missing', async () => {
   await assert.rejects(
-    run(process.execPath, ['src/tools/release/main.ts'], { cwd: root, env: { PATH: '/nowhere' } }),
+    run(process.execPath, ['src/tools/release/main.ts'], {
+      cwd: root,
+      env: { PATH: '/nowhere', NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE },
+    }),
     ({ stderr }: { stderr: string }) => stderr === 'kubectl is not on the PATH: it renders the manifests\n',
   );
 });
