@@ -72,10 +72,12 @@ export class Copy implements Disposable {
     const hasServers = killer.startsWith('test/mysqld/');
     const timeScale = Math.ceil(scaled(hasServers ? 10 : 1));
     const filter = testPattern ? [`--test-name-pattern=${testPattern}`] : [];
+    // A test file also runs without --test, which saves starting a second process for each run.
+    const runner = hasServers ? ['--test'] : [];
     const args =
       only && kinds
         ? ['test/simulation/runner/main.ts', '--threads', '1', '--only', only, '--kinds', kinds]
-        : ['--test', '--test-reporter=tap', `--test-timeout=${20_000 * timeScale}`, ...filter, killer];
+        : [...runner, '--test-reporter=tap', `--test-timeout=${20_000 * timeScale}`, ...filter, killer];
     // Drop NODE_TEST_CONTEXT, or a nested test runner would report to the outer one.
     const { NODE_TEST_CONTEXT: _, ...env } = process.env;
     if (isForOlderServer && env.MYSQLD_BEFORE_DIR) env.MYSQLD_DIR = env.MYSQLD_BEFORE_DIR;

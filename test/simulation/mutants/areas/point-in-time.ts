@@ -11,6 +11,7 @@ export const pointInTime: readonly Guard[] = [
     find: ' && contains(have, before)',
     replace: '',
     killers: CHAIN,
+    testPattern: 'has all commits acknowledged by the target time',
   },
   {
     name: 'log-of-these-data',
@@ -19,6 +20,7 @@ export const pointInTime: readonly Guard[] = [
     find: 'Date.parse(since) <= Date.parse(time)',
     replace: 'since',
     killers: CHAIN,
+    testPattern: 'the binlog segments that continue a backup',
   },
   {
     name: 'nothing-behind-the-end',

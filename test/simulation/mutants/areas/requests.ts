@@ -13,6 +13,7 @@ export const requests: readonly Guard[] = [
     find: 'wasAbsent && !isUsed',
     replace: 'wasAbsent',
     killers: STAGE,
+    testPattern: 'GitOps',
   },
   {
     name: 'request-not-inherited',
