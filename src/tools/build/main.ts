@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { runScriptCli } from '../script-cli-runner.ts';
 import { MAX_BUNDLE_BYTES } from './bundle-size-limits.ts';
-import { bundleWithCodeCaches } from './bundle-with-code-caches.ts';
 
 const HELP = `npm run build
 
@@ -14,6 +13,8 @@ Bundles each program in functions/ into one minified CommonJS file in dist/. Als
 load on demand, the pods' scripts, and the V8 code caches of the reconciler, the archiver and the resync.`;
 
 async function main(): Promise<void> {
+  // The build is loaded only now, so that --help and a wrong option are answered at once.
+  const { bundleWithCodeCaches } = await import('./bundle-with-code-caches.ts');
   const root = fileURLToPath(new URL('../../..', import.meta.url));
   const dist = join(root, 'dist');
   for (const { name, file, bytes } of await bundleWithCodeCaches(root, dist)) {

@@ -6,7 +6,6 @@ import { fileURLToPath } from 'node:url';
 import project from '../../../package.json' with { type: 'json' };
 import { runScriptCli, type Values } from '../script-cli-runner.ts';
 import { type Architecture, BASE } from './build-multi-arch-image.ts';
-import { release } from './build-release-files.ts';
 import { fetchBaseImageAndNode } from './fetch-base-image.ts';
 
 const HELP = `npm run release -- [options]
@@ -27,6 +26,8 @@ const OPTIONS = {
 } as const;
 
 async function main(values: Values<typeof OPTIONS>): Promise<void> {
+  // The build is loaded only now, so that --help and a wrong option are answered at once.
+  const { release } = await import('./build-release-files.ts');
   const root = fileURLToPath(new URL('../../..', import.meta.url));
   const output = join(root, 'dist/release');
   const work = mkdtempSync(join(tmpdir(), 'release-'));

@@ -3,7 +3,7 @@
  * converged and whether the reconciler leaks memory.
  */
 import { Misused, runScriptCli, type Values, wholeNumber } from '../../../src/tools/script-cli-runner.ts';
-import { type SoakReport, soak } from './soak.ts';
+import type { SoakReport } from './soak.ts';
 
 const HELP = `npm run soak -- [options]
 
@@ -29,6 +29,8 @@ const OPTIONS = {
 async function main(values: Values<typeof OPTIONS>): Promise<number> {
   const minutes = Number(values.minutes);
   if (!(minutes >= 0)) throw new Misused(`--minutes must be a number from 0, not ${values.minutes}`);
+  // The cluster is loaded only now, so that --help and a wrong option are answered at once.
+  const { soak } = await import('./soak.ts');
   const started = performance.now();
   const report = await soak({
     minutes,
