@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { test } from 'node:test';
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { aCluster } from '../../test/support/cluster.ts';
@@ -8,7 +10,8 @@ import { aConvergedStage, aStage, isWrite, REF, type Stage, signal } from '../..
 import { deleteObject, editObject } from '../../test/support/user-actions.ts';
 import type { MysqlSpec } from '../api/mysql.ts';
 import { ANNOTATION, API_VERSION, FIELD_MANAGER, KIND } from '../api/object-names-labels-and-ports.ts';
-import type { Member, Members } from '../mysql/members-interface.ts';
+import { MysqlMembers } from '../mysql/client/members-client.ts';
+import type { Access, Member, Members } from '../mysql/members-interface.ts';
 import { issueTlsCertificate } from './certificate-issuer.ts';
 import { podTemplate } from './desired/pod-template.ts';
 import { isAdminPortOpen } from './observe/check-admin-port-reachable.ts';
@@ -131,6 +134,35 @@ test('the status does not blame Istio for a silent member without its proxy, or 
     const message = await messageAfter(stage, 4);
     assert.ok(stage.live('Mysql').status.members.some(({ state }: { state: string }) => state !== 'ONLINE'));
     assert.doesNotMatch(message, /Istio/);
+  }
+});
+
+/** Returns the real client's report on a port that treats each connection with `accept`, or is closed. */
+async function reportFrom(accept: ((socket: Socket) => void) | undefined, deadline = 20_000) {
+  await using server = createServer(accept).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  if (!accept) server.close();
+  const client = new MysqlMembers({ portOf: () => port, deadline });
+  const member = { name: 'db-0', ordinal: 0, address: '127.0.0.1', host: 'db-0' };
+  const access = { operator: { user: 'o', password: 'p' } } as Access;
+  return (await client.report([member], access, signal()))[0];
+}
+
+test("the status blames Istio if a connection to the only member hangs, but not if it is closed or refused, as during mysqld's crash recovery", async () => {
+  const cases = [
+    [await reportFrom((socket) => socket.resume(), 100), true],
+    [await reportFrom((socket) => socket.end()), false],
+    [await reportFrom((socket) => socket.resetAndDestroy()), false],
+    [await reportFrom(undefined), false],
+  ] as const;
+  for (const [report, isBlamed] of cases) {
+    await using stage = await aStage();
+    stage.apply({ size: 1 });
+    await stage.converged();
+    injectIstio(stage, ['db-0'], 'initContainers', () => report);
+    const message = await messageAfter(stage, 2);
+    assert.equal(/Istio/.test(message), isBlamed, message);
   }
 });
 

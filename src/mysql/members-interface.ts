@@ -249,6 +249,11 @@ export interface FailedReport {
   /** True if the server accepted the login, but a query then timed out. */
   readonly slow?: true;
   /**
+   * True if the other end closed the connection. A service mesh's proxy does that while mysqld does not
+   * listen.
+   */
+  readonly closed?: true;
+  /**
    * Set if the member is reachable and expected to respond again: it is `leaving` its group, or is
    * `restarting` and does not listen yet.
    */

@@ -34,11 +34,13 @@ export function networkPolicyHint({ spec, members, observed }: Facts): readonly 
 /**
  * Suggests Istio as the reason why members with its proxy do not respond, unless any member replies through
  * that proxy. The proxy waits for the first bytes of a client outside the mesh, and a MySQL client waits for
- * the server's greeting.
+ * the server's greeting. A refused or closed connection has another cause, such as a mysqld that is starting.
  */
 export function istioHint({ members, observed, group, bootstrapRecord }: Facts): readonly string[] {
   const meshed = members.filter(({ pod }) => hasProxyOf('istio', pod));
-  const silent = meshed.filter(({ state }) => state === 'Unanswering');
+  const hangs = (name: string): boolean =>
+    observed.reports.some((one) => one.name === name && !one.answered && !one.busy && !one.closed);
+  const silent = meshed.filter(({ name, state }) => state === 'Unanswering' && hangs(name));
   const anyReplies = observed.reports.some(
     (report) =>
       meshed.some(({ name }) => name === report.name) && (report.answered || report.lockedOut || report.slow),

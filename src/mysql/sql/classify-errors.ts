@@ -62,6 +62,9 @@ export function codeOf(error: unknown): string | undefined {
   return origin instanceof Error && 'code' in origin ? String(origin.code) : undefined;
 }
 
+/** The codes of the driver and of Node for a connection that the other end has closed. */
+const CLOSED_CODES: ReadonlySet<string | undefined> = new Set(['PROTOCOL_CONNECTION_LOST', 'ECONNRESET']);
+
 /** Builds the report for a member that could not be queried because of this error. */
 export function failedReportOf(name: string, error: unknown): FailedReport {
   // A lock timeout means that the login succeeded, so the server is only slow.
@@ -73,6 +76,8 @@ export function failedReportOf(name: string, error: unknown): FailedReport {
   const crowded = isTooManyConnections(error);
   if (codeOf(error) === 'ECONNREFUSED')
     return { answered: false, name, why: 'does not listen yet', lockedOut, busy: 'restarting' };
+  if (CLOSED_CODES.has(codeOf(error)))
+    return { answered: false, name, why: describeFailure(error), lockedOut, closed: true };
   return { answered: false, name, why: describeFailure(error), lockedOut, ...(crowded ? { crowded } : {}) };
 }
 
