@@ -61,6 +61,14 @@ describe('npm start', () => {
     for (const count of ['seconds', 'events', 'passes', 'writes']) assert.ok(last[count] > 0, count);
   });
 
+  test('npm start --no-sample suggests no command for the sample, which does not exist', async () => {
+    const run = start('--no-sample', '--port', '0');
+    await run.until(/Changes of state follow/);
+    run.child.kill('SIGINT');
+    await run.ended;
+    assert.deepEqual(run.output().match(/(?<= {2})kubectl .*/g), ['kubectl get mysql --all-namespaces']);
+  });
+
   test('npm start says why a Mysql does not become Ready, and with --once exits 1 at the timeout', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'start-'));
     const file = join(folder, 'bad.yaml');

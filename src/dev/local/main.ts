@@ -33,7 +33,7 @@ async function main(): Promise<number> {
 async function onThisMachine(options: StartOptions, show: Printer): Promise<number> {
   await using embedded = await startEmbedded(options, show);
   const { sink, kubeconfig, page } = embedded;
-  show.say(startupBanner(embedded, options.format), { sink, kubeconfig, page });
+  show.say(startupBanner(embedded, options), { sink, kubeconfig, page });
   const mysqls = options.file ? applyFile(embedded.cluster, options.file) : [];
   if (!options.once) {
     await interrupted;

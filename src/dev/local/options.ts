@@ -6,7 +6,7 @@ import { samplePath } from '../paths.ts';
 import { USAGE } from './command-names-for-help.ts';
 import type { Format } from './output/printer.ts';
 
-const SAMPLE = samplePath('mysql-sample.yaml');
+export const SAMPLE: string = samplePath('mysql-sample.yaml');
 
 export interface StartOptions {
   readonly help: boolean;

@@ -1,7 +1,7 @@
 /** The text that `npm start` prints first: its addresses, and commands to try. */
 import { applyCommand } from '../paths.ts';
 import { RESYNC_COMMAND } from './command-names-for-help.ts';
-import type { Format } from './output/printer.ts';
+import { SAMPLE, type StartOptions } from './options.ts';
 
 interface Addresses {
   readonly sink: string;
@@ -12,20 +12,25 @@ interface Addresses {
 /** A shell expression for the name of the sample's primary pod. */
 const PRIMARY = `"$(kubectl get mysql mysql-sample -o jsonpath='{.status.primary}')"`;
 
-export const startupBanner = (addresses: Addresses, format: Format): string => `
+export const startupBanner = (addresses: Addresses, { format, file }: StartOptions): string => `
 See it live              ${addresses.page}
 Reconciler listens on    ${addresses.sink}
 kubectl works with       export KUBECONFIG=${addresses.kubeconfig}
-${format === 'summary' ? threeCommands() : allCommands(addresses)}
+${format === 'summary' ? summary(file === SAMPLE) : allCommands(addresses)}
 `;
 
-const threeCommands = (): string => `
-Run that export in a second terminal. Once the sample is Healthy, try:
-  Add two members        kubectl scale mysql mysql-sample --replicas 5
-  Cause a failover       kubectl delete pod ${PRIMARY} --force
-  Add a database         ${applyCommand('mysqldatabase-sample.yaml')}
+const summary = (appliesSample: boolean): string => `
+Run that export in a second terminal. ${appliesSample ? sampleCommands() : LIST_COMMAND}
 
 Changes of state follow. --verbose adds every event and write, and more commands. Press Ctrl-C to stop.`;
+
+const LIST_COMMAND = `Then try:
+  List the Mysqls        kubectl get mysql --all-namespaces`;
+
+const sampleCommands = (): string => `Once the sample is Healthy, try:
+  Add two members        kubectl scale mysql mysql-sample --replicas 5
+  Cause a failover       kubectl delete pod ${PRIMARY} --force
+  Add a database         ${applyCommand('mysqldatabase-sample.yaml')}`;
 
 const allCommands = ({ sink, kubeconfig }: Addresses): string => `
 Post an event by hand    curl -i ${sink} -X POST -H 'ce-specversion: 1.0' -H 'ce-id: 1' -H 'ce-source: me' \\
