@@ -9,6 +9,7 @@ import type { Send } from '../../src/kubernetes/request.ts';
 /** Repeats the last response or error for a GET, until an object of that kind or a CRD is written. */
 export function withCachedReads(send: Send, api: Api): Send {
   const byPlural = new Map<string | undefined, Map<string, Promise<unknown>>>();
+  const plurals = new Map<string, string | undefined>();
   api.onChange(({ stored }) => {
     const [plural] = stored.resource.split('.');
     if (plural === 'customresourcedefinitions') byPlural.clear();
@@ -16,7 +17,8 @@ export function withCachedReads(send: Send, api: Api): Send {
   });
   return async (request, signal) => {
     if (request.method !== 'GET') return send(request, signal);
-    const plural = parseRoute(request.path)?.plural;
+    const plural = plurals.get(request.path) ?? parseRoute(request.path)?.plural;
+    plurals.set(request.path, plural);
     const answers = byPlural.get(plural) ?? new Map<string, Promise<unknown>>();
     byPlural.set(plural, answers);
     const key = `${request.path} ${JSON.stringify(request.query ?? {})}`;

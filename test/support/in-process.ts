@@ -4,7 +4,9 @@
  */
 import { IncomingMessage, type RequestListener, ServerResponse } from 'node:http';
 import { Duplex } from 'node:stream';
+import { JSON_BODY } from '../../src/dev/fakes/kubernetes/api/json-response.ts';
 import { type Send, toFailure } from '../../src/kubernetes/request.ts';
+import { isRecord } from '../../src/util/is-record.ts';
 
 export interface InProcessRequest {
   readonly method: string;
@@ -64,6 +66,22 @@ export function exchange(
 }
 
 /**
+ * Copies a response's body as JSON would, but faster. The field sets of managedFields are shared, because
+ * they are half of an object and the operator never touches them.
+ */
+function received(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(received);
+  if (!isRecord(value)) return value;
+  const copy: Record<string, unknown> = {};
+  for (const key in value) {
+    const item = value[key];
+    if (item !== undefined)
+      copy[key] = typeof item !== 'object' || key === 'fieldsV1' ? item : received(item);
+  }
+  return copy;
+}
+
+/**
  * Implements the operator's `Send` (src/kubernetes/request.ts) without a network, with the same paths, bodies
  * and errors.
  */
@@ -71,7 +89,14 @@ export const sendTo =
   (listener: RequestListener): Send =>
   async ({ method, path, query, body, contentType = 'application/json' }) => {
     const payload = body === undefined ? undefined : JSON.stringify(body);
-    const { status, text } = await exchange(listener, {
+    let taken: unknown;
+    const taking: RequestListener = (request, response) => {
+      response.on(JSON_BODY, (object: unknown) => {
+        taken = received(object);
+      });
+      listener(request, response);
+    };
+    const { status, text } = await exchange(taking, {
       method,
       url: `${path}${query ? `?${new URLSearchParams(query)}` : ''}`,
       headers: {
@@ -82,5 +107,5 @@ export const sendTo =
       body: payload,
     });
     if (status < 200 || status >= 300) throw toFailure(`${method} ${path}`, status, text);
-    return JSON.parse(text);
+    return taken ?? JSON.parse(text);
   };

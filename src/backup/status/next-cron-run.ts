@@ -8,7 +8,8 @@ import { Cron } from 'croner';
  */
 export function nextRun(schedule: string, after: Date): Date | undefined {
   try {
-    return new Cron(schedule, { timezone: 'UTC' }).nextRun(after) ?? undefined;
+    // Give an offset instead of the time zone's name, for which Croner would convert each date with Intl.
+    return new Cron(schedule, { utcOffset: 0 }).nextRun(after) ?? undefined;
   } catch {
     // An invalid schedule is reported elsewhere: the API server refuses the CronJob, and the Degraded
     // condition shows that error.

@@ -14,6 +14,18 @@ describe('the digest', () => {
     assert.equal(new Set(all.map(digest)).size, all.length);
   });
 
+  test('the digest of an object follows an edit of that object, although the earlier digest is remembered', () => {
+    const object = { list: [{ a: 1 }] };
+    const before = digest(object);
+    object.list.push({ a: 2 });
+    assert.notEqual(digest(object), before);
+    assert.equal(digest({ list: [{ a: 1 }] }), before);
+  });
+
+  test('the digest of an object with an undefined field is not the remembered one of an object with another field', () => {
+    assert.notEqual(digest({ other: 1 }), digest({ unset: undefined }));
+  });
+
   test('the reconciler stores the digest of an object that it applies in an annotation, keeps the other annotations, and leaves that annotation out of the digest', () => {
     const object = { metadata: { name: 'x', annotations: { mine: 'stays' } } };
     const marked = withDigest(object);

@@ -8,12 +8,28 @@ import type { KubernetesObject } from '../../api/kubernetes-object.ts';
 import { ANNOTATION } from '../../api/object-names-labels-and-ports.ts';
 import { quantity } from '../../kubernetes/quantity.ts';
 import { isRecord } from '../../util/is-record.ts';
+import { isSameJson } from '../../util/is-same-json.ts';
+
+/**
+ * The last values that were hashed, as private copies, newest first. Consecutive reconciles of a Mysql build
+ * the same objects, and comparing one costs a fraction of sorting, serialising and hashing it.
+ */
+const recent: { readonly value: unknown; readonly digest: string }[] = [];
+/** The capacity of `recent`, which is enough for all digests of one Mysql. */
+const MAX_RECENT = 48;
 
 /**
  * Returns a short, stable hash of a value. The order of object keys does not matter, but the order of array
  * items does.
  */
-export const digest = (value: unknown): string => hash('sha256', canonical(value), 'hex').slice(0, 16);
+export function digest(value: unknown): string {
+  const known = recent.find((entry) => isSameJson(value, entry.value));
+  if (known) return known.digest;
+  const copy = sorted(value);
+  const result = hash('sha256', JSON.stringify(copy) ?? 'null', 'hex').slice(0, 16);
+  if (recent.unshift({ value: copy, digest: result }) > MAX_RECENT) recent.pop();
+  return result;
+}
 
 /**
  * Returns an HMAC of a value that contains passwords. Without the key, the result cannot be used to test
@@ -48,18 +64,21 @@ export const isAppliedFrom = (wanted: KubernetesObject, live: KubernetesObject |
  * and other lists and selectors as a whole. Quantities are compared by value.
  */
 export function isSubsetOf(wanted: unknown, live: unknown): boolean {
-  if (wanted === undefined || wanted === null) return true;
+  if (wanted === live || wanted === undefined || wanted === null) return true;
   if (live === undefined) return isEmpty(wanted);
   if (Array.isArray(wanted)) return Array.isArray(live) && listIsSubsetOf(wanted, live);
-  if (isRecord(wanted)) {
-    return (
-      isRecord(live) &&
-      Object.entries(wanted).every(([key, value]) =>
-        ATOMIC_MAPS.has(key) ? canonical(value) === canonical(live[key] ?? {}) : isSubsetOf(value, live[key]),
-      )
-    );
+  if (isRecord(wanted)) return isRecord(live) && recordIsSubsetOf(wanted, live);
+  return sameQuantity(wanted, live);
+}
+
+function recordIsSubsetOf(wanted: Record<string, unknown>, live: Record<string, unknown>): boolean {
+  for (const key in wanted) {
+    const matches = ATOMIC_MAPS.has(key)
+      ? canonical(wanted[key]) === canonical(live[key] ?? {})
+      : isSubsetOf(wanted[key], live[key]);
+    if (!matches) return false;
   }
-  return wanted === live || sameQuantity(wanted, live);
+  return true;
 }
 
 function listIsSubsetOf(wanted: readonly unknown[], live: readonly unknown[]): boolean {
@@ -94,10 +113,7 @@ function sameQuantity(a: unknown, b: unknown): boolean {
 
 const canonical = (value: unknown): string => JSON.stringify(sorted(value)) ?? 'null';
 
-/**
- * Returns a deep copy with sorted keys. It uses a plain loop for speed, because it runs on every owned object
- * in every reconcile.
- */
+/** Returns a deep copy with sorted keys. */
 function sorted(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(sorted);
   if (!isRecord(value)) return value;

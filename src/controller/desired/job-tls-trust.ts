@@ -12,9 +12,10 @@ export function withTlsTrustMount(
   template: JobTemplateSpec,
   readers: 'initContainers' | 'containers' = 'initContainers',
 ): JobTemplateSpec {
-  const job = structuredClone(template);
-  const pod = job.spec?.template.spec;
-  pod?.volumes?.push({
+  const { spec } = template;
+  const pod = spec?.template.spec;
+  if (!spec || !pod) return template;
+  const volume = {
     name: 'trust',
     secret: {
       secretName: certificateName(cluster),
@@ -26,8 +27,12 @@ export function withTlsTrustMount(
       // If the Secret is missing, the folder is empty and the Job trusts no member.
       optional: true,
     },
-  });
-  for (const { volumeMounts } of pod?.[readers] ?? [])
-    volumeMounts?.push({ name: 'trust', mountPath: '/etc/mysql-trust', readOnly: true });
-  return job;
+  };
+  const mount = { name: 'trust', mountPath: '/etc/mysql-trust', readOnly: true };
+  const containers = pod[readers]?.map((container) => ({
+    ...container,
+    volumeMounts: [...(container.volumeMounts ?? []), mount],
+  }));
+  const mounted = { ...pod, volumes: [...(pod.volumes ?? []), volume], [readers]: containers };
+  return { ...template, spec: { ...spec, template: { ...spec.template, spec: mounted } } };
 }

@@ -113,10 +113,20 @@ const MAX_TEXT_CHARS = 4_096;
  * Drops undefined values and shortens long texts. The GTID sets of a bootstrap and a shutdown are compared
  * later, so they stay whole.
  */
-const normalize = (status: Fields<MysqlStatus>): MysqlStatus =>
-  JSON.parse(JSON.stringify(status), (key, value: unknown) =>
-    typeof value === 'string' && key !== 'executed' ? truncateText(value, MAX_TEXT_CHARS) : value,
-  );
+function normalize(status: Fields<MysqlStatus>): MysqlStatus {
+  const copy = JSON.parse(JSON.stringify(status));
+  shortenTexts(copy);
+  return copy;
+}
+
+/** Shortens the texts of an object or array in place, which is much faster than a reviver of JSON.parse. */
+function shortenTexts(node: Record<string, unknown>): void {
+  for (const key of Object.keys(node)) {
+    const value = node[key];
+    if (typeof value === 'string' && key !== 'executed') node[key] = truncateText(value, MAX_TEXT_CHARS);
+    else if (typeof value === 'object' && value !== null) shortenTexts(value as Record<string, unknown>);
+  }
+}
 
 /** Returns true if the live status needs no write. Undefined values in `next` count as absent. */
 export const sameStatus = (live: MysqlStatus | undefined, next: MysqlStatus): boolean =>

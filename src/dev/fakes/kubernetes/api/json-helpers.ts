@@ -3,6 +3,7 @@
  * value's type when reading it.
  */
 import { isRecord } from '../../../../util/is-record.ts';
+import { isSameJson } from '../../../../util/is-same-json.ts';
 
 export type Json = null | boolean | number | string | Json[] | JsonObject;
 export interface JsonObject {
@@ -13,7 +14,9 @@ export const isObject = (value: unknown): value is JsonObject => isRecord(value)
 
 /** Returns the value at a path of field names, or undefined if there is none. */
 export function at(value: Json | undefined, ...path: readonly string[]): Json | undefined {
-  return path.reduce<Json | undefined>((node, key) => (isObject(node) ? node[key] : undefined), value);
+  let node = value;
+  for (const key of path) node = isObject(node) ? node[key] : undefined;
+  return node;
 }
 
 export const textAt = (value: Json | undefined, ...path: readonly string[]): string | undefined => {
@@ -51,14 +54,7 @@ export function copy(value: Json): Json {
 }
 
 /** Deep equality of JSON; the order of keys does not matter. */
-export function same(a: Json | undefined, b: Json | undefined): boolean {
-  if (a === b) return true;
-  if (Array.isArray(a) && Array.isArray(b))
-    return a.length === b.length && a.every((item, i) => same(item, b[i]));
-  if (!isObject(a) || !isObject(b)) return false;
-  const keys = Object.keys(a);
-  return keys.length === Object.keys(b).length && keys.every((key) => key in b && same(a[key], b[key]));
-}
+export const same: (a: Json | undefined, b: Json | undefined) => boolean = isSameJson;
 
 /** A copy in which the keys of all objects are sorted, as Go writes maps. */
 export function sorted(value: Json): Json {
