@@ -9,6 +9,14 @@ import { aFollower, type Follower, noFollower } from '../support/follower.ts';
 import { MOVER } from '../support/outside.ts';
 import { freePorts } from '../support/pod.ts';
 
+/** The number of 1 MiB rows that overfill the relay log, whose limit is 42 MiB on a volume of 100Mi. */
+const LARGE_ROWS = 52;
+const insertLargeRows = (firstId: number) =>
+  Array.from(
+    { length: LARGE_ROWS },
+    (_, n) => `INSERT INTO app.wide VALUES (${firstId + n}, REPEAT('x', 1 << 20))`,
+  );
+
 describe('a follower', { skip: noFollower }, () => {
   let follower: Follower;
   before(async () => {
@@ -17,7 +25,7 @@ describe('a follower', { skip: noFollower }, () => {
       'CREATE EVENT app.nightly ON SCHEDULE EVERY 1 DAY DO DO 0',
     ];
     follower = await aFollower(1, tables, {
-      storage: { size: '512Mi' },
+      storage: { size: '100Mi' },
       // A long grace period keeps the agent from ending the sessions with which the tests lock tables.
       replication: { applierGracePeriodSeconds: 3_600 },
     });
@@ -129,12 +137,7 @@ describe('a follower', { skip: noFollower }, () => {
     const holder = () => follower.sql(`SELECT id FROM information_schema.PROCESSLIST WHERE info = '${HOLD}'`);
     const held = follower.sql('LOCK TABLES app.wide READ', HOLD).catch(() => undefined);
     const { id } = await eventually('the applier is held up', 10, async () => (await holder())[0] ?? false);
-    await source.sql(
-      ...Array.from(
-        { length: 100 },
-        (_, n) => `INSERT INTO app.wide VALUES (${n + 2}, REPEAT('x', 1 << 20))`,
-      ),
-    );
+    await source.sql(...insertLargeRows(2));
     await eventually('the receiver is stopped', 30, async () => {
       const [status] = await follower.sql("SHOW REPLICA STATUS FOR CHANNEL 'follow'");
       return status?.Replica_IO_Running === 'No' && status.Last_IO_Errno === 0;
@@ -142,7 +145,9 @@ describe('a follower', { skip: noFollower }, () => {
     await follower.sql(`KILL ${id}`);
     await held;
     await follower.replicates();
-    assert.deepEqual(await follower.sql('SELECT COUNT(*) AS count FROM app.wide'), [{ count: 101 }]);
+    assert.deepEqual(await follower.sql('SELECT COUNT(*) AS count FROM app.wide'), [
+      { count: LARGE_ROWS + 1 },
+    ]);
   });
 
   test('while a follower retries a failing transaction that the source has purged, it keeps its relay log, and stops receiving when that log reaches its size limit', async () => {
@@ -157,12 +162,7 @@ describe('a follower', { skip: noFollower }, () => {
     await source.sql("INSERT INTO app.wide VALUES (200, REPEAT('x', 3 << 20))", 'FLUSH BINARY LOGS');
     await site.until('db', 'FollowBroken', /error 3100/);
     await purgeSource();
-    await source.sql(
-      ...Array.from(
-        { length: 100 },
-        (_, n) => `INSERT INTO app.wide VALUES (${n + 201}, REPEAT('x', 1 << 20))`,
-      ),
-    );
+    await source.sql(...insertLargeRows(201));
     const full = await eventually('the receiver is stopped at the cap', 60, async () => {
       const status = await channel();
       return status.Replica_IO_Running === 'No' && status.Last_SQL_Errno === 3100 && status;
@@ -183,7 +183,7 @@ describe('a follower', { skip: noFollower }, () => {
     await site.patch('db', { config: { group_replication_transaction_size_limit: 0 } });
     await follower.replicates();
     assert.deepEqual(await follower.sql('SELECT COUNT(*) AS count FROM app.wide WHERE id >= 200'), [
-      { count: 101 },
+      { count: LARGE_ROWS + 1 },
     ]);
     // Empty the large table, because a later test copies this follower.
     await source.sql('TRUNCATE app.wide');
