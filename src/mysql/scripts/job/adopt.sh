@@ -62,6 +62,8 @@ new_mark() {
 }
 
 [ ! -d "$RECORDED" ] || export TZ=:$RECORDED/zone
+# A copy that becomes a member's data gets its own certificates and RSA keys, as a new data directory does.
+[[ $ADOPT = @(verify|compare) ]] || makes_keys=yes
 start_private "$COPY"
 promised=$(quoted "$(<"$JOB/promised")")
 replay "$promised"
@@ -92,6 +94,8 @@ if [ -n "${FOLLOW_SOURCE:-}" ]; then
   own "SELECT COUNT(*) FROM information_schema.EVENTS WHERE STATUS = 'ENABLED'"
   [ "$answer" = 0 ] || give_up 'the copy has scheduled events that would run on the follower'
 fi
+# Mark the copy's time zones as loaded, or the member's first start would load them again and roll that back.
+own "SELECT $HAS_ZONES"; [ "$answer" = 0 ] || : >"$COPY/$ZONES_MARKER"
 # FULL_TEXT_QUERY generates statements. Run them, and save their output for `backup full-text`.
 if [ "$ADOPT" = prepare ]; then
   # The output is unbuffered (-n), so that an error cannot appear in the middle of another line.

@@ -53,9 +53,11 @@ fixed_variables() {
   local name value
   # --datadir must exist, or mysqld assumes that the file system is case-insensitive.
   # shellcheck disable=SC2086
-  "$MYSQLD" --defaults-file="$CONFIG/init.cnf" --datadir="$JOB" --verbose --help ${MYSQLD_INIT_OPTIONS:-} | while read -r name value; do
+  "$MYSQLD" --defaults-file="$CONFIG/init.cnf" --datadir="$JOB" --verbose --help ${MYSQLD_INIT_OPTIONS:-} >"$RUN/help" || return
+  # Read from a file, because bash reads a pipe byte by byte.
+  while read -r name value; do
     case $name in innodb-data-file-path | innodb-page-size | lower-case-table-names) echo "${name//-/_}=$value" ;; esac
-  done
+  done <"$RUN/help"
 }
 # write_facts FIXED_VARIABLES [NAME=VALUE...]: Writes job/facts for the next container.
 write_facts() {
@@ -80,6 +82,8 @@ private_config() {
   if [ -n "${FOLLOW_SOURCE:-}" ] || { has_log && [ ! -d "$RECORDED" ]; }; then own_settings; fi
   lines 'server_id = 1' 'skip_networking = ON' 'skip_log_bin = ON' 'super_read_only = ON' 'gtid_mode = ON' \
     'enforce_gtid_consistency = ON' 'performance_schema = OFF' 'loose_mysqlx = OFF'
+  # Generating certificates and RSA keys takes a third of a start, and this server uses none.
+  [ -n "${makes_keys:-}" ] || lines loose_{auto_generate_certs,{sha256,caching_sha2}_password_auto_generate_rsa_keys}=OFF
   # Commits need not be durable, because the Job starts over after a crash.
   echo 'innodb_flush_log_at_trx_commit = 0'
   if has_log; then replay_options; fi
@@ -103,7 +107,7 @@ start_private() {
   component_statements '' >"$RUN/start.sql"
   : >"$LOG"
   start_server >>"$LOG" 2>&1 || broken
-  until sql -e 'DO 0' 2>/dev/null; do
+  until [ -S "$SOCKET" ] && sql -e 'DO 0' 2>/dev/null; do
     is_running || { finish_clone; return; }
     pause 0.2
   done
