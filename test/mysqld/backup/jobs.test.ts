@@ -106,7 +106,7 @@ describe('a copy of a live group', { skip }, () => {
         group[0],
         4,
         (server) => server.query('INSERT INTO app.t (v) VALUES (RANDOM_BYTES(1000))'),
-        100,
+        40,
       );
       await backup.finish('clone.sh', { LOOK: '1' });
       assert.ok(writers.done > 100, `${writers.done} writes, ${writers.error}`);
@@ -397,6 +397,16 @@ describe('adopt.sh', { skip }, () => {
     await pod.finish('clone.sh');
     assert.deepEqual(await readdir(at(pod)), ['data', 'job']);
     assert.deepEqual(await readdir(pod.data), files);
+    await machine.remove([pod]);
+  });
+
+  test("a backup's mysqld generates no keys, but adopt.sh gives restored data its keys and marks its time zones as loaded", async () => {
+    const files = ['server-cert.pem', 'private_key.pem', 'time-zones-loaded'];
+    const foundIn = (folder: string) => files.filter((file) => existsSync(join(folder, file)));
+    assert.deepEqual(foundIn(at(copied, 'copy')), []);
+    const pod = await fetched();
+    await pod.finish('adopt.sh');
+    assert.deepEqual(foundIn(pod.data), files);
     await machine.remove([pod]);
   });
 
