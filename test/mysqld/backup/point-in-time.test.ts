@@ -65,6 +65,25 @@ describe('a restore to a moment', { skip: noMysqld || without('clone', '8.0.17')
     await bucket.fetch(pod, bucket.job(request));
     return pod;
   }
+  /** Returns a new pod with a copy of this pod's volume. */
+  async function copyOf(original: Pod): Promise<Pod> {
+    const pod = await bucket.volume();
+    await cp(at(original, ''), at(pod, ''), { recursive: true });
+    return pod;
+  }
+  let latest: Promise<Pod> | undefined;
+  /** Returns a volume with the backup and the whole binary log. The tests share one download. */
+  async function fetchedLatest(): Promise<Pod> {
+    latest ??= fetched({});
+    return copyOf(await latest);
+  }
+  let beforeDrop: ReturnType<Bucket['restore']> | undefined;
+  /** Returns a volume that is restored to the second of `moments`. The tests share one restore. */
+  async function restoredBeforeDrop(): ReturnType<Bucket['restore']> {
+    beforeDrop ??= bucket.restore({ targetTime: new Date(moments[1] ?? assert.fail()).toISOString() });
+    const { pod, message } = await beforeDrop;
+    return { pod: await copyOf(pod), message };
+  }
   /**
    * Bootstraps a group on the pod and waits until it takes writes. For a new database, pass `timeline`, the
    * ID of its transaction history.
@@ -115,12 +134,12 @@ describe('a restore to a moment', { skip: noMysqld || without('clone', '8.0.17')
         rows.push({ id: own, sent, answered: Date.now() });
       };
       // Write slowly while a Job runs, because a dozen restores have to replay these rows.
-      await using writers = clientsOf(source, 8, write, 40);
+      await using writers = clientsOf(source, 8, write, 16);
       const written = async (count: number): Promise<void> => {
         const { done } = writers;
         writers.perSecond = 1_000;
         await eventually('clients write', 60, async () => writers.done > done + count);
-        writers.perSecond = 40;
+        writers.perSecond = 16;
       };
       await written(100);
       await bucket.backUp(source);
@@ -168,7 +187,7 @@ describe('a restore to a moment', { skip: noMysqld || without('clone', '8.0.17')
 
   test('a point-in-time restore has exactly what was committed by targetTime, and starts a new transaction history (timeline)', async () => {
     const [, moment = assert.fail()] = moments;
-    const { pod, message } = await bucket.restore({ targetTime: new Date(moment).toISOString() });
+    const { pod, message } = await restoredBeforeDrop();
     assert.match(message, /^Restored backup .* the commit of \S+Z\.$/);
     await serving(pod);
     await assertAsOf(pod, moment);
@@ -242,11 +261,10 @@ describe('a restore to a moment', { skip: noMysqld || without('clone', '8.0.17')
   });
 
   test('a restore that fails to replay a statement reports the error without the statement, which may hold a secret', async () => {
-    const pod = await bucket.volume();
+    const pod = await fetchedLatest();
     // Make the replay fail: restore without the source's spec.config, and without recorded settings, as in a
     // backup of an earlier release.
     await pod.configure({});
-    await bucket.fetch(pod, bucket.job({}));
     await rm(at(pod, 'job/settings'), { recursive: true });
     await assert.rejects(pod.finish('adopt.sh'), ({ message }: Error) => {
       assert.match(message, /the log cannot be replayed: .*no such grant/);
@@ -280,7 +298,7 @@ describe('a restore to a moment', { skip: noMysqld || without('clone', '8.0.17')
   });
 
   test('a restore fails with the reason when a downloaded binlog file is damaged or missing', async () => {
-    const pod = await fetched({});
+    const pod = await fetchedLatest();
     const files = (await readdir(at(pod, 'job/log'))).sort();
     const first = at(pod, `job/log/${files[0]}`);
     const content = await readFile(first);
@@ -290,7 +308,7 @@ describe('a restore to a moment', { skip: noMysqld || without('clone', '8.0.17')
     await assert.rejects(pod.finish('adopt.sh', { LOOK: '1' }), /the log cannot be replayed: .*corruption/);
     await machine.remove([pod]);
 
-    const other = await fetched({});
+    const other = await fetchedLatest();
     await rename(at(other, `job/log/${files.at(-1)}`), at(other, `job/log/${files[1]}`));
     for (const file of files.slice(2, -1)) await rm(at(other, `job/log/${file}`));
     await assert.rejects(
@@ -304,7 +322,7 @@ describe('a restore to a moment', { skip: noMysqld || without('clone', '8.0.17')
   test('when a restore or a volume rollback has reused GTIDs for different rows, a later restore replays only the binary logs that continue its own backup', async () => {
     const rowsOf = async (pod: Pod) => (await pod.sql('SELECT v FROM app.own ORDER BY v')).map(({ v }) => v);
     const write = (pod: Pod, v: number) => pod.sql(`INSERT INTO app.own VALUES (${v})`);
-    const { pod } = await bucket.restore({ targetTime: new Date(moments[1] ?? assert.fail()).toISOString() });
+    const { pod } = await restoredBeforeDrop();
     const start = async () => {
       await serving(pod);
       await lead(pod);
