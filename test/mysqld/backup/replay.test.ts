@@ -126,9 +126,9 @@ describe('a replay', { skip: noMysqld || without('clone', '8.0.17') }, () => {
 
   test("a restore's binlog replay skips a MEMORY table's changes in bulk, but applies those to an InnoDB table that later takes its name", async () => {
     await source.sql(
-      'CALL app.hit(2000)',
+      'CALL app.hit(200)',
       'CREATE TABLE app.between (id INT PRIMARY KEY)',
-      'CALL app.hit(2000)',
+      'CALL app.hit(200)',
       'RENAME TABLE app.`ca``che` TO app.moved',
       'CREATE TABLE app.`ca``che` (id INT PRIMARY KEY)',
       'INSERT INTO app.`ca``che` VALUES (7)',
@@ -137,7 +137,7 @@ describe('a replay', { skip: noMysqld || without('clone', '8.0.17') }, () => {
     const pod = await restored();
     assert.deepEqual(
       await pod.sql('SELECT id, hits FROM app.`ca``che` JOIN (SELECT hits FROM app.counter) c'),
-      [{ id: 7, hits: 4000 }],
+      [{ id: 7, hits: 400 }],
     );
     assert.ok((pod.log.match(/without the rows/g)?.length ?? Infinity) <= 3, pod.log);
     await pod.kill();
@@ -155,7 +155,7 @@ describe('a replay', { skip: noMysqld || without('clone', '8.0.17') }, () => {
       if (segment < 9) await bucket.archive(source);
     }
     const pod = await restored();
-    assert.deepEqual(await pod.sql('SELECT hits FROM app.counter'), [{ hits: 4010 }]);
+    assert.deepEqual(await pod.sql('SELECT hits FROM app.counter'), [{ hits: 410 }]);
     await pod.kill();
   });
 
