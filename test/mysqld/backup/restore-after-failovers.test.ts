@@ -49,6 +49,7 @@ class Writers implements AsyncDisposable {
   readonly #archived: Archived;
   readonly #all: Promise<unknown>;
   #isOver = false;
+  #search: Promise<Pod> | undefined;
   /**
    * The pause between two writes. It is long outside the period that a round restores to, or a rejoining
    * member would never catch up.
@@ -66,11 +67,19 @@ class Writers implements AsyncDisposable {
     await eventually('rows are acknowledged', 60, async () => acknowledged() >= least);
   }
 
+  /** Finds the primary. The writers share one search, because it keeps logging in to every member. */
+  #primary(): Promise<Pod> {
+    this.#search ??= this.#archived.primary().finally(() => {
+      this.#search = undefined;
+    });
+    return this.#search;
+  }
+
   async #write(): Promise<void> {
     let server: Connection | undefined;
     while (!this.#isOver) {
       try {
-        server ??= await (await this.#archived.primary()).connect();
+        server ??= await (await this.#primary()).connect();
         const row: Row = { id: this.rows.length + 1, sent: earliest(), acknowledged: undefined };
         this.rows.push(row);
         await server.query('INSERT INTO app.moments VALUES (?)', [row.id]);
