@@ -4,7 +4,7 @@
  * that the simulation cannot promise more than MySQL does.
  */
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { after, test } from 'node:test';
 import { Retryable } from '../../src/errors.ts';
 import type { PlannedChange } from '../../src/mysql/activity/session-grace-period.ts';
 import { newTimeline, timelineOf } from '../../src/mysql/group/timeline-marker-gtids.ts';
@@ -16,6 +16,7 @@ import type {
   WantedUsers,
 } from '../../src/mysql/members-interface.ts';
 import { GROUP_NAME, type Group } from './group.ts';
+import { GroupReuse } from './group-reuse.ts';
 
 const { signal } = new AbortController();
 
@@ -27,6 +28,22 @@ export function membersKeepTheContract(
   makeGroup: (size?: number) => Promise<Group>,
   lacks: (ability: string, since: string) => string | false = () => false,
 ): void {
+  // Tests that can use the same group are adjacent, so that it does not run idle in between.
+  const reuse = new GroupReuse();
+  after(() => reuse.clear());
+  const fresh = async (size?: number) => reuse.lend(await makeGroup(size));
+
+  /** Returns a working group of `size` members, whose first member is the primary. */
+  async function formed(size: 1 | 3): Promise<Group> {
+    await using onFailure = new AsyncDisposableStack();
+    const kept = await reuse.take(size);
+    const group = onFailure.use(kept ?? (await makeGroup(size)));
+    if (!kept) await (size === 1 ? bootstrap(group) : three(group));
+    const all = await primaryFirst(group, size);
+    onFailure.move();
+    return reuse.lend({ ...group, all });
+  }
+
   test('a server that never was in a group is OFFLINE, is empty and takes no writes', async () => {
     await using group = await makeGroup(1);
     const [a] = group.all;
@@ -66,7 +83,7 @@ export function membersKeepTheContract(
   });
 
   test('bootstrap starts a writable group of one member, and repeating the command changes nothing', async () => {
-    await using group = await makeGroup(1);
+    await using group = await fresh(1);
     const [a] = group.all;
     await bootstrap(group);
     assert.equal(await group.write(a), true);
@@ -78,6 +95,53 @@ export function membersKeepTheContract(
     // A reconcile with stale information may repeat the bootstrap, which must succeed and do nothing.
     await group.members.bootstrap(a, group.access, { expected: '' }, signal);
     assert.equal((await answer(group, a)).viewId, self.viewId);
+    reuse.keep(group, 1);
+  });
+
+  test("setReadOnly('untilRestart') turns a primary's super_read_only on without marking it as permanently read-only, and setReadOnly(false) allows writes again", async () => {
+    await using group = await formed(1);
+    const [a] = group.all;
+    await group.members.setReadOnly(a, group.access, 'untilRestart', signal);
+    const { fenced, superReadOnly } = await answer(group, a);
+    assert.deepEqual([fenced ?? false, superReadOnly, await group.write(a)], [false, true, false]);
+    await group.members.setReadOnly(a, group.access, false, signal);
+    assert.equal(await group.write(a), true);
+    reuse.keep(group, 1);
+  });
+
+  test("endSessions kills the DDL and transaction that block a switchover only when the wait for them is over, and only if the member's role matches the planned change", {
+    skip: lacks('order for a switchover', '8.0.13'),
+  }, async () => {
+    await using group = await formed(1);
+    const [member] = group.all;
+    await group.blockDdl(member);
+    const activities = await group.until('both are old enough', 30, async () => {
+      const { activities: all = [] } = await answer(group, member);
+      return all.length === 2 && all.toSorted((one, other) => one.kind.localeCompare(other.kind));
+    });
+    assert.deepEqual(
+      activities.map(({ id: _, seconds: __, ...rest }) => rest),
+      [
+        { user: 'root', kind: 'ddl', statement: 'ALTER TABLE', isOwn: false, blocksReadOnly: true },
+        {
+          user: 'root',
+          kind: 'transaction',
+          isOwn: false,
+          blocksReadOnly: false,
+          blocks: [activities[0]?.id],
+        },
+      ],
+    );
+    const end = async (change: PlannedChange, isFinal: boolean) => {
+      const which = { on: [{ member, change }], wait: { gracePeriod: 600, waited: 0, isFinal } };
+      const { ended, isClear } = await group.members.endSessions(which, group.access, signal);
+      return [ended[0]?.activities.length ?? 0, isClear];
+    };
+    assert.deepEqual(await end('demotion', false), [0, false]);
+    assert.deepEqual(await end('promotion', true), [0, false]);
+    assert.deepEqual(await end('demotion', true), [2, true]);
+    assert.deepEqual((await answer(group, member)).activities, []);
+    assert.equal(await group.write(member), true);
   });
 
   test('a member that runs standalone, without Group Replication, reports itself as an ONLINE primary, and as OFFLINE after a leave command or a restart', async () => {
@@ -131,31 +195,6 @@ export function membersKeepTheContract(
       assert.equal(timelineOf(parseGtidSet((await answer(group, member)).executed)), timeline);
   });
 
-  test('a server that joins a group becomes a read-only secondary with all data, and a repeated join command changes nothing', async () => {
-    await using group = await makeGroup();
-    const [a, b, c] = group.all;
-    await bootstrap(group);
-    for (let transaction = 0; transaction < 3; transaction += 1) await group.write(a);
-    await join(group, b, [a]);
-    await join(group, c, [a, b]);
-    await group.members.join(c, group.access, [a, b], signal);
-    const acknowledged = (await answer(group, a)).executed;
-    const view = ({ viewId, peers }: SuccessfulReport) =>
-      [viewId, ...peers.map(({ uuid, state, role }) => `${uuid} ${state} ${role}`).sort()].join();
-    // Poll, because the members learn of the latest change of group membership at different times.
-    const reports = await group.until('all see the same and have the same', 30, async () => {
-      const reported = await answers(group);
-      return (
-        new Set(reported.map(view)).size === 1 && reported.every((one) => has(one, acknowledged)) && reported
-      );
-    });
-    assert.deepEqual(reports.map(shape), [
-      ['ONLINE', 'PRIMARY', 'writable'],
-      ['ONLINE', 'SECONDARY', 'read-only'],
-      ['ONLINE', 'SECONDARY', 'read-only'],
-    ]);
-  });
-
   test('the setUsers command creates MySQL accounts on the primary and is refused on a secondary, and both members then report the digest of the latest accounts', {
     skip: lacks('attributes of accounts', '8.0.21'),
   }, async () => {
@@ -197,17 +236,6 @@ export function membersKeepTheContract(
     assert.equal(await group.write(b), true);
   });
 
-  test("setReadOnly('untilRestart') turns a primary's super_read_only on without marking it as permanently read-only, and setReadOnly(false) allows writes again", async () => {
-    await using group = await makeGroup(1);
-    const [a] = group.all;
-    await bootstrap(group);
-    await group.members.setReadOnly(a, group.access, 'untilRestart', signal);
-    const { fenced, superReadOnly } = await answer(group, a);
-    assert.deepEqual([fenced ?? false, superReadOnly, await group.write(a)], [false, true, false]);
-    await group.members.setReadOnly(a, group.access, false, signal);
-    assert.equal(await group.write(a), true);
-  });
-
   test('a member with an errant transaction cannot join the group, and its report gives the reason', {
     skip: lacks('table of its error log', '8.0.22'),
   }, async () => {
@@ -227,10 +255,75 @@ export function membersKeepTheContract(
     await group.until('it is no member', 30, async () => (await answer(group, a)).peers.length === 1);
   });
 
-  test('a killed primary is replaced by a member that has all acknowledged writes, and can rejoin as a secondary', async () => {
-    await using group = await makeGroup();
+  test('a server that joins a group becomes a read-only secondary with all data, and a repeated join command changes nothing', async () => {
+    await using group = await fresh();
     const [a, b, c] = group.all;
-    await three(group);
+    await bootstrap(group);
+    for (let transaction = 0; transaction < 3; transaction += 1) await group.write(a);
+    await join(group, b, [a]);
+    await join(group, c, [a, b]);
+    await group.members.join(c, group.access, [a, b], signal);
+    const acknowledged = (await answer(group, a)).executed;
+    const view = ({ viewId, peers }: SuccessfulReport) =>
+      [viewId, ...peers.map(({ uuid, state, role }) => `${uuid} ${state} ${role}`).sort()].join();
+    // Poll, because the members learn of the latest change of group membership at different times.
+    const reports = await group.until('all see the same and have the same', 30, async () => {
+      const reported = await answers(group);
+      return (
+        new Set(reported.map(view)).size === 1 && reported.every((one) => has(one, acknowledged)) && reported
+      );
+    });
+    assert.deepEqual(reports.map(shape), [
+      ['ONLINE', 'PRIMARY', 'writable'],
+      ['ONLINE', 'SECONDARY', 'read-only'],
+      ['ONLINE', 'SECONDARY', 'read-only'],
+    ]);
+    reuse.keep(group, 3);
+  });
+
+  test('setPrimary makes the named member the primary, even when called twice, and refuses a server outside the group', {
+    skip: lacks('order for a switchover', '8.0.13'),
+  }, async () => {
+    await using group = await formed(3);
+    const [a, b, c] = group.all;
+    const { uuid } = await answer(group, b);
+    for (const _ of [1, 2]) await group.members.setPrimary(c, group.access, uuid, signal);
+    await group.until('it is the primary', 30, async () => {
+      const [old, next] = [await answer(group, a), await answer(group, b)];
+      return old.role === 'SECONDARY' && old.superReadOnly && !next.superReadOnly;
+    });
+    assert.deepEqual((await answers(group)).map(shape), [
+      ['ONLINE', 'SECONDARY', 'read-only'],
+      ['ONLINE', 'PRIMARY', 'writable'],
+      ['ONLINE', 'SECONDARY', 'read-only'],
+    ]);
+    const stranger = '11111111-2222-4333-8444-555555555555';
+    await assert.rejects(group.members.setPrimary(a, group.access, stranger, signal), Retryable);
+    reuse.keep(group, 3);
+  });
+
+  test('a primary that leaves the group becomes OFFLINE and read-only, and the others elect a new one at once', async () => {
+    // The leave command is sent twice, to check that repeating it changes nothing.
+    await using group = await formed(3);
+    const [a, b, c] = group.all;
+    for (const _ of [1, 2]) await group.members.leave(a, group.access, signal);
+    const { executed } = await group.until('it has left', 60, async () => {
+      const report = await answer(group, a);
+      return report.state === 'OFFLINE' && report;
+    });
+    const self = await answer(group, a);
+    assert.deepEqual([self.superReadOnly, self.role], [true, undefined]);
+    assert.equal(self.executed, executed);
+    const { peers } = await answer(group, b);
+    assert.equal(peers.length, 2);
+    assert.equal(peers.filter(({ role }) => role === 'PRIMARY').length, 1);
+    await join(group, a, [b, c]);
+    reuse.keep(group, 3);
+  });
+
+  test('a killed primary is replaced by a member that has all acknowledged writes, and can rejoin as a secondary', async () => {
+    await using group = await formed(3);
+    const [a, b, c] = group.all;
     assert.equal(await group.write(a), true);
     const acknowledged = (await answer(group, a)).executed;
     await group.kill(a);
@@ -248,12 +341,12 @@ export function membersKeepTheContract(
     assert.ok(heir.peers.every((peer) => peer.uuid !== back.uuid));
     await join(group, a, [b, c]);
     assert.equal((await answer(group, a)).role, 'SECONDARY');
+    reuse.keep(group, 3);
   });
 
   test('a frozen secondary is seen only as ONLINE or UNREACHABLE until the group expels it, and writes continue', async () => {
-    await using group = await makeGroup();
-    const [a, , c] = group.all;
-    await three(group);
+    await using group = await formed(3);
+    const [a, b, c] = group.all;
     const { uuid } = await answer(group, c);
     await group.pause(c);
     const [silent] = await group.members.report([c], group.access, signal);
@@ -267,12 +360,14 @@ export function membersKeepTheContract(
     // Polling may miss one of the two states, so only check that no other appears.
     assert.deepEqual([...states.difference(new Set(['ONLINE', 'UNREACHABLE']))], []);
     assert.equal(await group.write(a), true);
+    await group.kill(c);
+    await join(group, c, [a, b]);
+    reuse.keep(group, 3);
   });
 
   test('a frozen primary that resumes after a failover acknowledges no write, and can rejoin as a secondary', async () => {
-    await using group = await makeGroup();
+    await using group = await formed(3);
     const [a, b, c] = group.all;
-    await three(group);
     const old = await answer(group, a);
     await group.pause(a);
     await group.until('another primary is elected', 60, async () => {
@@ -291,14 +386,14 @@ export function membersKeepTheContract(
     const after = await answer(group, a);
     assert.ok(has(after, before.executed));
     assert.equal(after.role, 'SECONDARY');
+    reuse.keep(group, 3);
   });
 
   test('a primary that cannot reach a majority of its group acknowledges no write, goes to ERROR, and can then bootstrap a new read-only group without a new pod', async () => {
     // The two secondaries stay frozen to the end, because if they resumed, a race within MySQL would decide
     // which member is expelled.
-    await using group = await makeGroup();
+    await using group = await formed(3);
     const [a, b, c] = group.all;
-    await three(group);
     await group.pause(b);
     await group.pause(c);
     const alone = await group.until('they are UNREACHABLE', 60, async () => {
@@ -357,81 +452,6 @@ export function membersKeepTheContract(
     await group.members.bootstrap(a, group.access, { expected: anew.executed }, signal);
     await online(group, a);
     await join(group, b, [a]);
-  });
-
-  test('setPrimary makes the named member the primary, even when called twice, and refuses a server outside the group', {
-    skip: lacks('order for a switchover', '8.0.13'),
-  }, async () => {
-    await using group = await makeGroup();
-    const [a, b, c] = group.all;
-    await three(group);
-    const { uuid } = await answer(group, b);
-    for (const _ of [1, 2]) await group.members.setPrimary(c, group.access, uuid, signal);
-    await group.until('it is the primary', 30, async () => {
-      const [old, next] = [await answer(group, a), await answer(group, b)];
-      return old.role === 'SECONDARY' && old.superReadOnly && !next.superReadOnly;
-    });
-    assert.deepEqual((await answers(group)).map(shape), [
-      ['ONLINE', 'SECONDARY', 'read-only'],
-      ['ONLINE', 'PRIMARY', 'writable'],
-      ['ONLINE', 'SECONDARY', 'read-only'],
-    ]);
-    const stranger = '11111111-2222-4333-8444-555555555555';
-    await assert.rejects(group.members.setPrimary(a, group.access, stranger, signal), Retryable);
-  });
-
-  test("endSessions kills the DDL and transaction that block a switchover only when the wait for them is over, and only if the member's role matches the planned change", {
-    skip: lacks('order for a switchover', '8.0.13'),
-  }, async () => {
-    await using group = await makeGroup(1);
-    const [member] = group.all;
-    await bootstrap(group);
-    await group.blockDdl(member);
-    const activities = await group.until('both are old enough', 30, async () => {
-      const { activities: all = [] } = await answer(group, member);
-      return all.length === 2 && all.toSorted((one, other) => one.kind.localeCompare(other.kind));
-    });
-    assert.deepEqual(
-      activities.map(({ id: _, seconds: __, ...rest }) => rest),
-      [
-        { user: 'root', kind: 'ddl', statement: 'ALTER TABLE', isOwn: false, blocksReadOnly: true },
-        {
-          user: 'root',
-          kind: 'transaction',
-          isOwn: false,
-          blocksReadOnly: false,
-          blocks: [activities[0]?.id],
-        },
-      ],
-    );
-    const end = async (change: PlannedChange, isFinal: boolean) => {
-      const which = { on: [{ member, change }], wait: { gracePeriod: 600, waited: 0, isFinal } };
-      const { ended, isClear } = await group.members.endSessions(which, group.access, signal);
-      return [ended[0]?.activities.length ?? 0, isClear];
-    };
-    assert.deepEqual(await end('demotion', false), [0, false]);
-    assert.deepEqual(await end('promotion', true), [0, false]);
-    assert.deepEqual(await end('demotion', true), [2, true]);
-    assert.deepEqual((await answer(group, member)).activities, []);
-    assert.equal(await group.write(member), true);
-  });
-
-  test('a primary that leaves the group becomes OFFLINE and read-only, and the others elect a new one at once', async () => {
-    // The leave command is sent twice, to check that repeating it changes nothing.
-    await using group = await makeGroup();
-    const [a, b] = group.all;
-    await three(group);
-    for (const _ of [1, 2]) await group.members.leave(a, group.access, signal);
-    const { executed } = await group.until('it has left', 60, async () => {
-      const report = await answer(group, a);
-      return report.state === 'OFFLINE' && report;
-    });
-    const self = await answer(group, a);
-    assert.deepEqual([self.superReadOnly, self.role], [true, undefined]);
-    assert.equal(self.executed, executed);
-    const { peers } = await answer(group, b);
-    assert.equal(peers.length, 2);
-    assert.equal(peers.filter(({ role }) => role === 'PRIMARY').length, 1);
   });
 
   test("a rebuild replaces a member's data with a clone of the donor", {
@@ -542,4 +562,21 @@ async function three(group: Group): Promise<void> {
   await bootstrap(group);
   await join(group, b, [a]);
   await join(group, c, [a]);
+}
+
+/** Waits until `size` members see each other as ONLINE, and returns all with the writable primary first. */
+function primaryFirst(group: Group, size: number): Promise<Group['all']> {
+  const [a, b, c] = group.all;
+  return group.until('the group is complete', 60, async () => {
+    const reports = await Promise.all(group.all.slice(0, size).map((member) => answer(group, member)));
+    if (reports.some(({ peers }) => peers.filter(({ state }) => state === 'ONLINE').length < size))
+      return false;
+    const primary = reports.findIndex((one) => shape(one).join() === 'ONLINE,PRIMARY,writable');
+    const rotations = [
+      [a, b, c],
+      [b, c, a],
+      [c, a, b],
+    ] as const;
+    return rotations[primary] ?? false;
+  });
 }

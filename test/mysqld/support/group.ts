@@ -262,7 +262,9 @@ export async function realGroup(machine: Machine, size = 3): Promise<Group> {
       for (const statement of ['BEGIN', 'INSERT INTO held.t VALUES (1)']) await holder.query(statement);
       pod.sql('ALTER TABLE held.t ADD COLUMN added INT').catch(() => undefined);
     },
-    until: eventually,
+    // Each check logs in and reads a whole report, and many waits last as long as one of MySQL's timeouts.
+    until: (what, seconds, ask) =>
+      eventually(what, seconds, ask, { pauseMs: (elapsedMs) => Math.min(200 + elapsedMs / 8, 1_000) }),
     [Symbol.asyncDispose]: () => machine.remove(pods),
   };
 }
