@@ -3,14 +3,14 @@
  * simulation treats two transactions with the same GTID as equal, but on real servers they may differ.
  */
 import assert from 'node:assert/strict';
-import { describe, test } from 'node:test';
+import { after, before, describe, test } from 'node:test';
 import { ANNOTATION } from '../../../src/api/object-names-labels-and-ports.ts';
 import type { Config } from '../../../src/mysql/config/validate-and-render-options.ts';
 import { eventually } from '../../support/eventually.ts';
 import { writable } from '../support/defaults.ts';
 import { ACCESS, answers, killWhileJoining, Machine, membersOf, stateOf } from '../support/group.ts';
 import { noMysqld, without } from '../support/installation.ts';
-import { operatorOf } from '../support/operator.ts';
+import { type Operator, operatorOf } from '../support/operator.ts';
 import type { Pod } from '../support/pod.ts';
 
 describe('a member that was given up and comes back', { skip: noMysqld }, () => {
@@ -66,15 +66,35 @@ describe('members in ERROR', { skip: noMysqld }, () => {
   });
 });
 
-describe('a primary that is alone when a joining member dies', {
-  skip: noMysqld || without('sign of a halted group', '8.1.0'),
-}, () => {
-  test('when a joining member dies and leaves a one-member group without a majority, the operator makes the primary writable again with every acknowledged write', async () => {
-    await using machine = await Machine.create();
-    const pods = [await machine.started(0), await machine.started(1)] as const;
-    const operator = operatorOf(pods);
+// Each of these tests leaves the shared group Healthy. A single member would run without Group Replication.
+describe('a group of two in which a join or a bootstrap fails', { skip: noMysqld }, () => {
+  let machine: Machine;
+  let pods: readonly [Pod, Pod];
+  let operator: Operator;
+  before(async () => {
+    machine = await Machine.create();
+    pods = [await machine.started(0), await machine.started(1)];
+    operator = operatorOf(pods);
     operator.apply();
     await operator.until('Healthy');
+  });
+  after(() => machine?.[Symbol.asyncDispose]());
+
+  /** Reconciles until the Mysql is in this state and asks for no further reconcile. */
+  const asleep = (state: string) =>
+    eventually(
+      'nothing is left to do',
+      120,
+      async () => {
+        const result = await operator.until(state);
+        return !result.again && result;
+      },
+      { pauseMs: () => 1_000 },
+    );
+
+  test('when a joining member dies and leaves a one-member group without a majority, the operator makes the primary writable again with every acknowledged write', {
+    skip: without('sign of a halted group', '8.1.0'),
+  }, async () => {
     const [alone, joiner] = operator.primary() === 'db-0' ? pods : ([pods[1], pods[0]] as const);
     await alone.sql('CREATE DATABASE app', 'CREATE TABLE app.t (v VARCHAR(9) PRIMARY KEY)');
     await joiner.replace();
@@ -89,40 +109,23 @@ describe('a primary that is alone when a joining member dies', {
     await alone.sql("INSERT INTO app.t VALUES ('since')");
     assert.equal(await rowsOf(alone), 'before since');
   });
-});
 
-describe('a member that the group refuses every time', { skip: noMysqld }, () => {
   test('the operator backs off from a join that the group keeps refusing, reports why, and joins the member once the cause is gone', async () => {
-    await using machine = await Machine.create();
-    const pods = [await machine.started(0), await machine.started(1)] as const;
-    const operator = operatorOf(pods);
-    operator.apply();
-    await operator.until('Healthy');
     const other = operator.primary() === 'db-0' ? pods[1] : pods[0];
     await other.configure({ default_table_encryption: 'ON' });
     await other.replace();
     await answers(other);
 
-    const asleep = () =>
-      eventually('nothing is left to do', 120, async () => {
-        const result = await operator.until('Joining');
-        return !result.again && result;
-      });
-    const { message } = await asleep();
+    const { message } = await asleep('Joining');
     assert.match(message, /default_table_encryption option value '1' different from the group '0'/);
-    assert.equal((await asleep()).message, message);
+    assert.equal((await asleep('Joining')).message, message);
 
     await other.configure({});
     await other.replace();
     await operator.until('Healthy');
   });
-});
 
-describe('a member that cannot start a group', { skip: noMysqld }, () => {
   test('the operator backs off from a bootstrap that keeps failing, and the status gives the reason', async () => {
-    await using machine = await Machine.create();
-    // Use two members, because a single member would run without Group Replication.
-    const pods = [await machine.started(0), await machine.started(1)];
     const restartWith = async (config: Config) => {
       for (const pod of pods) {
         await pod.configure(config);
@@ -130,15 +133,9 @@ describe('a member that cannot start a group', { skip: noMysqld }, () => {
         await answers(pod);
       }
     };
-    const operator = operatorOf(pods);
-    operator.apply();
-    await operator.until('Healthy');
-    await (operator.labelled() ?? assert.fail('no primary')).sql('CREATE DATABASE app');
+    await (operator.labelled() ?? assert.fail('no primary')).sql('CREATE DATABASE written');
     await restartWith({ replica_preserve_commit_order: 'OFF' });
-    const { message } = await eventually('nothing is left to do', 120, async () => {
-      const result = await operator.until('FullOutage');
-      return !result.again && result;
-    });
+    const { message } = await asleep('FullOutage');
     assert.match(
       message,
       /^The group cannot be bootstrapped: .* requires replica-preserve-commit-order to be set to ON/,
