@@ -12,6 +12,8 @@ const trace = debuglog('status');
 
 /** The seconds within which the operator must notice a change that causes no Kubernetes event. */
 export const NOTICE_SECONDS = Number(process.env.NOTICE_SECONDS ?? 60);
+/** The pause before failed checks run again. They log in as every user, so they are not polled quickly. */
+const RECHECK_MS = 1_500;
 
 export interface Violation {
   /** A description of the failed check. The same text in later test steps counts as the same failure. */
@@ -56,10 +58,11 @@ export class Steps {
   async drift(what: string, change: () => unknown): Promise<void> {
     await this.begin(what, change);
     let found: readonly Violation[] = [];
-    await holdsWithin(NOTICE_SECONDS, async () => {
+    const passes = async () => {
       found = await this.#check();
       return found.every((one) => this.#known.has(one.what));
-    });
+    };
+    await holdsWithin(NOTICE_SECONDS, passes, RECHECK_MS);
     this.#record(found);
   }
 
@@ -87,14 +90,18 @@ export class Steps {
 }
 
 /** Polls like `eventually`, but returns false at the deadline. An error of the check ends the wait. */
-export async function holdsWithin(seconds: number, check: () => Promise<boolean>): Promise<boolean> {
+export async function holdsWithin(
+  seconds: number,
+  check: () => Promise<boolean>,
+  pause = 400,
+): Promise<boolean> {
   let failure: unknown;
   const isFatal = (error: unknown) => {
     failure = error;
     return true;
   };
   try {
-    return await eventually('the check holds', seconds, check, { isFatal, pauseMs: () => 400 });
+    return await eventually('the check holds', seconds, check, { isFatal, pauseMs: () => pause });
   } catch {
     if (failure) throw failure;
     return false;

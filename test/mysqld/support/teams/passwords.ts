@@ -139,7 +139,7 @@ export class PasswordOracle {
   async #logIn({ user, team, valid }: Account, password: string, { mysql, rows }: Server) {
     const { name } = mysql.metadata;
     if (!valid.includes(password)) this.counts.retired += 1;
-    const client = await this.#platform.connect(name, user, password).catch(unlessDenied);
+    const client = await this.#platform.connectWithoutTls(name, user, password).catch(unlessDenied);
     if (!client) return undefined;
     this.counts.admitted += 1;
     const reached: string[] = [];

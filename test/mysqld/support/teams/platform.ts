@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
 import type { PersistentVolumeClaim, Pod, Secret } from 'kubernetes-types/core/v1.d.ts';
-import type { Connection } from 'mysql2/promise';
+import { type Connection, createConnection } from 'mysql2/promise';
 import { currentReadyCondition, type MysqlDatabase } from '../../../../src/api/database.ts';
 import type { Mysql } from '../../../../src/api/mysql.ts';
 import { API_VERSION, type MysqlRef } from '../../../../src/api/object-names-labels-and-ports.ts';
@@ -42,6 +42,14 @@ const API_VERSIONS: Partial<Record<keyof Kinds, string>> = {
 /** Returns true if a reconcile asks for no further one, so that the status is final. */
 export const isDone = ({ again, failure }: ReconcileResult): boolean =>
   !again && failure?.name !== 'Retryable';
+
+const isIdle = (result: ReconcileResult): boolean => isDone(result) && result.writes === 0;
+
+/**
+ * How long `settle` waits for the operator's own next reconcile before it sends another event. Earlier events
+ * would only cost CPU time: their reconciles use cached objects, and so always ask for a further one.
+ */
+const SILENCE_MS = 2_000;
 
 /** Records each Mysql's reconcile results and client port, instead of printing them. */
 class Recorder extends Printer {
@@ -157,24 +165,26 @@ export class Platform implements AsyncDisposable {
    * Waits for a reconcile that begins after this call, and whose result is final. By default, that is one
    * that has found nothing to do.
    */
-  async settle(
-    name: string,
-    isFinal = (result: ReconcileResult) => isDone(result) && result.writes === 0,
-  ): Promise<void> {
+  async settle(name: string, isFinal = isIdle): Promise<void> {
     const results: ReconcileResult[] = [];
     this.#recorder.reconciles.set(name, results);
-    await eventually(`${name} settles`, 180, async () => {
-      // Wait for at least two reconciles, because the first may have started before the caller's change.
-      for (let round = 0; round < 3; round += 1) {
-        const last = results.at(-1);
-        if (last && results.length > 1) {
-          assert.match(`${last.state}: ${last.message}`, /^(Healthy|Following|ReadOnly):/);
-          if (isFinal(last) && this.#hasAnswered(name)) return true;
-        }
+    let [seen, eventDueAt] = [0, 0];
+    const hasSettled = async () => {
+      if (performance.now() >= eventDueAt) {
         await this.#post({ namespace: 'default', name }, AbortSignal.timeout(20_000));
+        eventDueAt = performance.now() + SILENCE_MS;
       }
-      return assert.fail(`${name} does not settle: ${JSON.stringify(results.at(-1))}`);
-    });
+      const last = results.at(-1);
+      if (last && results.length > seen) eventDueAt = isIdle(last) ? 0 : performance.now() + SILENCE_MS;
+      seen = results.length;
+      // Wait for at least two reconciles, because the first may have started before the caller's change.
+      if (last && seen > 1) {
+        assert.match(`${last.state}: ${last.message}`, /^(Healthy|Following|ReadOnly):/);
+        if (isFinal(last) && this.#hasAnswered(name)) return true;
+      }
+      return assert.fail(`${name} does not settle: ${JSON.stringify(last)}`);
+    };
+    await eventually(`${name} settles`, 180, hasSettled, { pauseMs: () => 50 });
   }
 
   /** Sends one event, waits until the reconciler has nothing left to do, and returns the number of writes. */
@@ -206,6 +216,13 @@ export class Platform implements AsyncDisposable {
 
   async connect(name: string, user: string, password: string): Promise<Connection> {
     return connectAs(user, password, await this.port(name), 30_000);
+  }
+
+  /** Logs in without TLS, whose handshake is most of the cost of a short session. */
+  async connectWithoutTls(name: string, user: string, password: string): Promise<Connection> {
+    const address = { host: '127.0.0.1', port: await this.port(name), connectTimeout: 30_000 };
+    const session = await createConnection({ ...address, user, password, maxPreparedStatements: 16 });
+    return session.on('error', () => undefined);
   }
 
   /** Runs a statement as root on the Mysql with this name. */
