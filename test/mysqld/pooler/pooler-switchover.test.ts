@@ -5,6 +5,10 @@ import { after, afterEach, before, describe, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { type Connection, type ConnectionOptions, createConnection } from 'mysql2/promise';
+import { LABEL } from '../../../src/api/object-names-labels-and-ports.ts';
+import { clientOf } from '../../../src/dev/fakes/client.ts';
+import type { KubernetesClient } from '../../../src/kubernetes/client.ts';
+import { kubeconfigCredentials } from '../../../src/kubernetes/credentials.ts';
 import { GATE, PROBE } from '../../../src/mysql/pooler/procedure-names.ts';
 import { aDatabase } from '../../support/databases.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -13,14 +17,16 @@ import { applyPooled, noPooler, poolerSays } from '../support/pooled.ts';
 import { Site } from '../support/site.ts';
 
 const BUSY_CLIENTS = 6;
-const THINK_MS = 60;
+const THINK_MS = 180;
 
 describe('clients of a pooler', { skip: noPooler }, () => {
   let site: Site;
+  let api: KubernetesClient;
   let app: ConnectionOptions;
   const open: Connection[] = [];
   before(async () => {
     site = await Site.create();
+    api = clientOf((await kubeconfigCredentials(site.kubeconfig)).server.href);
     app = { ...(await applyPooled(site)), ssl: { rejectUnauthorized: false }, connectTimeout: 90_000 };
     await site.sql('db', ['CREATE TABLE shop.orders (id SERIAL PRIMARY KEY, tag CHAR(36) NOT NULL)']);
   });
@@ -35,15 +41,10 @@ describe('clients of a pooler', { skip: noPooler }, () => {
     return client;
   }
   const answer = async (client: Connection, query: string) => String((await client.query(query))[0]);
-  const uidsOfMembers = () =>
-    site.kubectl([
-      'get',
-      'pods',
-      '-l',
-      'mysql.example.com/cluster=db',
-      '-o',
-      'jsonpath={.items[*].metadata.uid}',
-    ]);
+  async function uidsOfMembers() {
+    const pods = await api.list('Pod', 'default', { [LABEL.cluster]: 'db' }, AbortSignal.timeout(30_000));
+    return pods.map(({ metadata }) => metadata?.uid);
+  }
 
   /**
    * Runs short transactions in several clients during `change`. Asserts that none fails, and that exactly
@@ -79,10 +80,10 @@ describe('clients of a pooler', { skip: noPooler }, () => {
   }
 
   async function replacePods(cause: () => Promise<unknown>, isReplaced: (kept: number) => boolean) {
-    const old = (await uidsOfMembers()).split(' ');
+    const old = await uidsOfMembers();
     await cause();
     await eventually('the pods are replaced', 300, async () => {
-      const now = (await uidsOfMembers()).split(' ');
+      const now = await uidsOfMembers();
       return now.length === old.length && isReplaced(now.filter((uid) => old.includes(uid)).length);
     });
     await site.until('db', 'Healthy', /./, 180);
