@@ -51,6 +51,9 @@ export interface Operator {
  */
 type Front = (pod: Pod) => { readonly inside: number; readonly outside: number };
 
+/** Each reconcile logs in to every member, so a long wait reconciles less often. */
+const pauseMs = (elapsedMs: number): number => Math.min(400 + elapsedMs / 20, 1_000);
+
 /** Returns an operator for one Mysql whose members are these pods. */
 export function operatorOf(
   pods: readonly Pod[],
@@ -99,7 +102,7 @@ export function operatorOf(
         return last.state === state && last.writes === 0 && last;
       };
       try {
-        return await eventually(state, 120, settled, { pauseMs: () => 400, isFatal: () => true });
+        return await eventually(state, 120, settled, { pauseMs, isFatal: () => true });
       } catch (cause) {
         throw new Error(`not ${state}, but ${last?.state}: ${last?.message}`, { cause });
       }
