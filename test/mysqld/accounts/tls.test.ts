@@ -15,6 +15,7 @@ import type { Access } from '../../../src/mysql/members-interface.ts';
 import { inSession } from '../../../src/mysql/sql/session.ts';
 import { eventually } from '../../support/eventually.ts';
 import { PAIR } from '../../support/pair.ts';
+import { writable } from '../support/defaults.ts';
 import { ACCESS, answers, Machine, membersOf } from '../support/group.ts';
 import { INSTALLED, noMysqld, without } from '../support/installation.ts';
 import type { Pod } from '../support/pod.ts';
@@ -131,6 +132,7 @@ describe('the certificate of a member', { skip: noMysqld || without('RELOAD TLS'
     const access = knowing(pair, PAIR);
     const members = membersOf(...pods);
     await members.bootstrap(a.member, access, { expected: '' }, signal);
+    await writable(a);
     await members.join(b.member, access, [a.member], signal);
     await eventually('both are ONLINE', 60, async () => {
       const reports = await members.report([a.member, b.member], access, signal);

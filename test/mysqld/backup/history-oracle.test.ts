@@ -13,6 +13,7 @@ import { readSettings } from '../../../src/backup/job/settings.ts';
 import { eventually } from '../../support/eventually.ts';
 import { Random, SEED } from '../../support/random.ts';
 import { changeText, summariesOf } from '../../support/summaries.ts';
+import { writable } from '../support/defaults.ts';
 import { ACCESS, Machine, membersOf, stateOf } from '../support/group.ts';
 import { atLeast, without } from '../support/installation.ts';
 import { binlogFilesOf, noMysqlbinlog, printedTransactions } from '../support/mysqlbinlog.ts';
@@ -69,6 +70,7 @@ describe('the history of a group', { skip: noMysqlbinlog || without('compressed 
     survivors = [second, third];
     const members = membersOf(first, ...survivors);
     await members.bootstrap(first.member, ACCESS, { expected: '' }, signal);
+    await writable(first);
     for (const pod of survivors) {
       await members.join(pod.member, ACCESS, [first.member], signal);
       await eventually('it is ONLINE', 60, async () => (await stateOf(pod)) === 'ONLINE');

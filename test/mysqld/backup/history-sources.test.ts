@@ -13,6 +13,7 @@ import { storeFrom } from '../../../src/backup/store/from-env.ts';
 import { serveStore } from '../../../src/dev/fakes/store/index.ts';
 import { eventually } from '../../support/eventually.ts';
 import { Bucket } from '../support/bucket.ts';
+import { writable } from '../support/defaults.ts';
 import { ACCESS, Machine, membersOf, stateOf } from '../support/group.ts';
 import { noMysqld } from '../support/installation.ts';
 import type { Pod } from '../support/pod.ts';
@@ -38,6 +39,7 @@ test("a search with kubectl mysql history finds transactions both in the members
   const [primary, secondary] = await Promise.all([machine.started(0), machine.started(1)]);
   const members = membersOf(primary, secondary);
   await members.bootstrap(primary.member, ACCESS, { expected: '' }, signal);
+  await writable(primary);
   const { folder } = await bucket.volume();
   const store = storeFrom(bucket.fake.env);
   const search = (query: Partial<HistoryQuery>, pods: readonly Pod[], hasBucket: boolean) =>
