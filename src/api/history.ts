@@ -16,6 +16,15 @@ export interface Change {
   readonly table?: string;
   /** The name of an object that is neither a database nor a table, such as a procedure. */
   readonly object?: string;
+  /**
+   * What an ALTER TABLE does, each kind once: keywords such as `ADD COLUMN`, `DROP COLUMN`, `MODIFY COLUMN`,
+   * `CHANGE COLUMN`, `RENAME COLUMN`, `RENAME TO`, `ADD INDEX` or `TRUNCATE PARTITION`.
+   */
+  readonly alterations?: readonly string[];
+  /** The table's new name. The renames of one statement are listed in their order. */
+  readonly renamedTo?: { readonly database: string; readonly table: string };
+  /** The columns to which an ALTER TABLE gives another name. */
+  readonly renamedColumns?: readonly { readonly from: string; readonly to: string }[];
 }
 
 export interface HistoryEntry {

@@ -39,18 +39,19 @@ export class Findings {
    * keeps nothing if the part is damaged or incomplete, which may show only at its end.
    */
   async scan(part: LogPart, wanted: GtidSet, present?: GtidSet): Promise<number | undefined> {
-    const { since, until, limit } = this.#query;
+    const { since, until, limit, gtids } = this.#query;
     const room = limit - this.count;
     const seen = new GtidSetBuilder();
     const newest: TransactionSummary[] = [];
     await summarizeTransactions(
       this.#counted(part.read()),
       (one) => {
-        if (!matches(this.#query, one) || (present && this.#found.has(identityOf(one)))) return;
+        if (!(gtids || matches(this.#query, one)) || (present && this.#found.has(identityOf(one)))) return;
         if (newest.push(one) === 2 * room) newest.splice(0, room);
       },
       ({ source, number, committedAt }) => {
         seen.add(source, number);
+        if (gtids && !has(gtids, source, number)) return false;
         return since <= committedAt && committedAt <= until && has(wanted, source, number);
       },
     );

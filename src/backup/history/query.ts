@@ -9,6 +9,7 @@ import {
 import { OWNERS_SCHEMA } from '../../api/operator-account-names.ts';
 import { microsOf } from '../../api/timestamp.ts';
 import { Permanent } from '../../errors.ts';
+import type { GtidSet } from '../../mysql/gtid.ts';
 import { isRecord } from '../../util/is-record.ts';
 import { type Check, isLength, isNonEmptyText } from '../repository/validate-json-document.ts';
 
@@ -16,6 +17,8 @@ import { type Check, isLength, isNonEmptyText } from '../repository/validate-jso
 export type Query = Omit<HistoryQuery, 'since' | 'until'> & {
   readonly since: number;
   readonly until: number;
+  /** If set, exactly these transactions match, whatever they have changed. */
+  readonly gtids?: GtidSet;
 };
 
 const isTime: Check = (value) => typeof value === 'string' && microsOf(value) !== undefined;
