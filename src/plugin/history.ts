@@ -43,7 +43,7 @@ export async function history({
   const found = members || manifest ? result : await checkedAgainstStatus(result, source);
   const lines = json
     ? JSON.stringify(found, undefined, 2).split('\n')
-    : [...formatListing(found), ...suggestUndo(found, query, source)];
+    : [...formatListing(found), ...suggestUndo(found, source)];
   return printResult(lines.map(printable).join('\n'));
 }
 

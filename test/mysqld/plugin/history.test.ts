@@ -1,4 +1,4 @@
-/** A user finds a mistake with `kubectl mysql history`, and undoes it with the commands that it prints. */
+/** A user finds a mistake with `kubectl mysql history`, and restores with the command that it prints. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { delimiter } from 'node:path';
@@ -8,13 +8,12 @@ import { conditionOf } from '../../../src/api/mysql.ts';
 import { eventually } from '../../support/eventually.ts';
 import { temporaryFolder } from '../../support/folder.ts';
 import { exits, installPlugin } from '../../support/plugin.ts';
-import { MYSQLDUMP } from '../support/installation.ts';
 import { noSite, Site } from '../support/site.ts';
 
 const TABLE = "shop.`Jo's #1 商`";
 
-test('the commands that kubectl mysql history prints bring deleted rows back', {
-  skip: noSite || (!MYSQLDUMP && 'there is no mysqldump beside mysqld'),
+test('the command that kubectl mysql history prints restores deleted rows into a copy, and leaves the live table alone', {
+  skip: noSite,
 }, async () => {
   process.env.ARCHIVE_EVERY = '1';
   await using site = await Site.create();
@@ -49,9 +48,8 @@ test('the commands that kubectl mysql history prints bring deleted rows back', {
   const commands = said.match(/^ {2}kubectl .*/gm) ?? assert.fail(said);
   const env = { ...process.env, PATH: [folder.path, process.env.PATH].join(delimiter) };
   await promisify(execFile)('sh', ['-ec', commands.join('\n')], { cwd: folder.path, env, timeout: 240_000 });
-  const rows = await site.sql('db', [`SELECT id FROM ${TABLE} ORDER BY id`]);
-  assert.deepEqual(
-    rows.map(({ id }) => Number(id)),
-    [1, 2],
-  );
+  const ids = async (name: string) =>
+    (await site.sql(name, [`SELECT id FROM ${TABLE} ORDER BY id`])).map(({ id }) => Number(id));
+  assert.deepEqual(await ids(/ restore db (\S+)/.exec(said)?.[1] ?? assert.fail(said)), [1, 2]);
+  assert.deepEqual(await ids('db'), [3]);
 });
