@@ -59,6 +59,8 @@ const KINDS: readonly (readonly [Statement['kind'], RegExp])[] = [
     pattern`^\s*(?:CREATE|DROP|ALTER|LOCK|RENAME)\b[^(]*?\b(?:TABLES?|VIEW|TRIGGER|PROCEDURE|FUNCTION|EVENT|ON)${OBJECT}`,
   ],
 ];
+/** Matches the second line of a dump of phpMyAdmin before 3.4. */
+const OLD_PHPMYADMIN = /^-- version (2\.|3\.[0-3]\b)/;
 const ASSIGNMENT = pattern`(@?[\w$]+)\s*:?=\s*((?:[^,(]|\([^)]*\))+)`;
 
 export class DumpReader {
@@ -73,6 +75,12 @@ export class DumpReader {
    * without comments, which is recognised by the session settings that it saves first and restores last.
    */
   #open: 'mysqldump' | 'phpMyAdmin' | 'settings' | undefined;
+  /**
+   * What phpMyAdmin's header has shown so far. Its dump has closing lines only if it begins a transaction, or
+   * saves the character set in version 3.4 or later.
+   */
+  #phpMyAdmin = { isOld: false, isInHeader: false, hasClosingLines: false };
+  #hasSavedCharacterSet = false;
 
   /** An INSERT of more than `longestInsert` bytes may be yielded in parts. */
   constructor(database = '', longestInsert = Infinity) {
@@ -86,7 +94,8 @@ export class DumpReader {
   ): AsyncGenerator<Statement> {
     for await (const chunk of chunks) yield* this.#read(this.#splitter.push(chunk), onComment);
     yield* this.#read(this.#splitter.end(), onComment);
-    if (this.#open) throw this.#truncated();
+    const { isInHeader, hasClosingLines } = this.#phpMyAdmin;
+    if (this.#open === 'phpMyAdmin' ? isInHeader || hasClosingLines : this.#open) throw this.#truncated();
     if (this.#count === 0) throw new CommandError('there is no SQL statement in it');
   }
 
@@ -112,7 +121,10 @@ export class DumpReader {
 
   #comment(text: string): void {
     if (text.startsWith('-- Dump completed')) this.#open = undefined;
-    else if (text.startsWith('-- phpMyAdmin SQL Dump')) this.#open ??= 'phpMyAdmin';
+    else if (text.startsWith('-- phpMyAdmin SQL Dump')) {
+      this.#open ??= 'phpMyAdmin';
+      this.#phpMyAdmin = { isOld: false, isInHeader: true, hasClosingLines: false };
+    } else if (OLD_PHPMYADMIN.test(text)) this.#phpMyAdmin.isOld = true;
     else if (MYSQLDUMP_HEADER.test(text)) {
       if (this.#open === 'mysqldump') throw this.#truncated();
       this.#open = 'mysqldump';
@@ -127,7 +139,7 @@ export class DumpReader {
     );
     if (kind === 'use') this.#database = database;
     if (kind === 'set') this.#follow(sql);
-    if (this.#open === 'phpMyAdmin' && text === 'COMMIT') this.#open = undefined;
+    if (this.#open === 'phpMyAdmin') this.#followPhpMyAdmin(kind, sql);
     return {
       kind,
       sql,
@@ -140,14 +152,34 @@ export class DumpReader {
     };
   }
 
+  #followPhpMyAdmin(kind: Statement['kind'], sql: MaskedSql): void {
+    const header = this.#phpMyAdmin;
+    if (sql.text === 'COMMIT') this.#open = undefined;
+    if (!header.isInHeader) return;
+    header.isInHeader = kind === 'set';
+    header.hasClosingLines ||=
+      kind === 'set'
+        ? !header.isOld && sql.is(/@OLD_CHARACTER_SET_CLIENT\b/i)
+        : sql.text === 'START TRANSACTION';
+  }
+
+  /** Follows an assignment that may save a setting at the start of a dump, or restore it at the end. */
+  #followSaved(set: MaskedSql, name: string, value: string): void {
+    if (/^@old_(sql_mode|character_set_client)$/.test(name)) this.#open ??= 'settings';
+    this.#hasSavedCharacterSet ||= name === '@old_character_set_client';
+    if (!/@old_(sql_mode|character_set_client)\b/.test(value) || this.#open === 'mysqldump') return;
+    // Sequel Ace and Sequel Pro restore the SQL mode in this form after each trigger and routine.
+    if (this.#hasSavedCharacterSet && set.is(/^\s*SET\s+SESSION\s+SQL_MODE\s*=\s*@OLD_SQL_MODE\s*$/i)) return;
+    this.#open = undefined;
+    this.#hasSavedCharacterSet = false;
+  }
+
   #follow(set: MaskedSql): void {
     if (set.is(/\b(GLOBAL|PERSIST)\b/i)) return;
     const before = this.#splitter.backslashEscapes;
     for (const groups of set.matches(ASSIGNMENT)) {
       const [, name = '', value = ''] = groups.map((text) => text.toLowerCase());
-      if (/^@old_(sql_mode|character_set_client)$/.test(name)) this.#open ??= 'settings';
-      if (/@old_(sql_mode|character_set_client)\b/.test(value) && this.#open !== 'mysqldump')
-        this.#open = undefined;
+      this.#followSaved(set, name, value);
       const isOff =
         !value.startsWith('replace') &&
         (value.includes('no_backslash_escapes') ||
