@@ -36,6 +36,8 @@ const LONGER_TIMEOUTS = {
   readTables: 60,
   /** An export waits without limit, because it blocks no other session and its user can interrupt it. */
   exportTables: UNLIMITED_SECONDS,
+  /** An import waits without limit to restore a counter, as the statements of its dump do. */
+  importTables: UNLIMITED_SECONDS,
   /**
    * Leaving a group and cloning wait without limit. The member no longer serves, and must not stop halfway.
    */

@@ -14,6 +14,7 @@ import { requiresKubectl } from '../../support/requires.ts';
 import { atLeast, INSTALLED, MYSQLDUMP, noMysqld } from '../support/installation.ts';
 import { Outside } from '../support/outside.ts';
 import { type ServedPlugin, servePlugin } from '../support/plugin-server.ts';
+import { testReplacingImports } from './replacing-imports.ts';
 
 const withDump = { skip: !MYSQLDUMP && 'there is no mysqldump beside mysqld' };
 
@@ -149,11 +150,13 @@ describe('exact dumps', { skip: noMysqld || requiresKubectl() }, () => {
 
   test("kubectl mysql import's check before it writes also catches an invalid ALTER TABLE after the rows, as in phpMyAdmin dumps, and an obsolete setting", async () => {
     const said = await refused(`CREATE TABLE t (g INT NOT NULL, id INT NOT NULL); INSERT INTO t VALUES (1, 1);
-      ALTER TABLE t ADD PRIMARY KEY (g, id);
+      ALTER TABLE t ADD PRIMARY KEY (g);
       ALTER TABLE t MODIFY id INT NOT NULL AUTO_INCREMENT;
       SET query_cache_type = 0;`);
     assert.match(said, /2 obstacles:\nline 3: t: .*error 1075.*\nline 4: .*query_cache_type/);
   });
+
+  describe('over existing tables', () => testReplacingImports(() => server, load));
 
   test('an import refuses a dump with LOAD DATA LOCAL before it writes anything', async () => {
     const said = await refused(`CREATE TABLE t (a INT PRIMARY KEY);

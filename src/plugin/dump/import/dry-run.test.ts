@@ -59,7 +59,9 @@ async function checked(dump: string, database = 'shop') {
     serverTables(async () => []),
     obstacles,
   );
-  await new DryRun(SERVER, rewriter, new TrialRun({ errorOf }), obstacles, planner).run(statements());
+  await new DryRun(SERVER, rewriter, new TrialRun({ errorOf, rows: async () => [] }), obstacles, planner).run(
+    statements(),
+  );
   return { keys, parsed, executed, notes: notes.lines().join('\n'), obstacles: obstacles.lines() };
 }
 

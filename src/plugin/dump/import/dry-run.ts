@@ -11,7 +11,10 @@ import { DumpLineError } from '../parse/split-statements.ts';
 import { missingFeatures, type ServerFeatures } from './check-server-features.ts';
 import type { ImportMessages } from './collect-messages.ts';
 import { ADVICE } from './error-advice.ts';
+import type { CounterKeeper } from './keep-counters.ts';
+import type { ForeignKey } from './match-foreign-key.ts';
 import type { SplitPlanner } from './plan-splits.ts';
+import { ReferringKeys, rejectionsOf, type ServerForeignKeys } from './referring-keys.ts';
 import { isSystemSchema, type Rewriter } from './rewrite.ts';
 import { programKind } from './rewrite-routine-types-and-engines.ts';
 import { RowCounts } from './track-row-counts.ts';
@@ -19,7 +22,7 @@ import { SchemaObjectTracker, type ServerObjects } from './track-schema-objects.
 import { refusalsOf } from './unsupported-statements.ts';
 import type { ServerError, TrialRun } from './validate-on-server.ts';
 
-export interface DryRunServer extends ServerObjects, ServerFeatures {
+export interface DryRunServer extends ServerObjects, ServerFeatures, ServerForeignKeys {
   /** The server's SQL keywords, in lower case. */
   readonly keywords: ReadonlySet<string>;
 }
@@ -53,9 +56,11 @@ export class DryRun {
   readonly #server: DryRunServer;
   readonly #catalog: SchemaObjectTracker;
   readonly #rewriter: Rewriter;
-  readonly #probe: Pick<TrialRun, 'judge' | 'lacksFunction'>;
+  readonly #probe: Pick<TrialRun, 'judge' | 'lacksFunction' | 'shapeOf'>;
   readonly #obstacles: ImportMessages;
   readonly #planner: SplitPlanner;
+  readonly #counters: Pick<CounterKeeper, 'check'> | undefined;
+  readonly #referring: ReferringKeys;
   readonly #rowCounts = new RowCounts();
   readonly #outstanding: Promise<unknown>[] = [];
   readonly #functions = new Map<string, Promise<boolean>>();
@@ -63,10 +68,13 @@ export class DryRun {
   constructor(
     server: DryRunServer,
     rewriter: Rewriter,
-    probe: Pick<TrialRun, 'judge' | 'lacksFunction'>,
+    probe: Pick<TrialRun, 'judge' | 'lacksFunction' | 'shapeOf'>,
     obstacles: ImportMessages,
     planner: SplitPlanner,
+    counters?: Pick<CounterKeeper, 'check'>,
   ) {
+    this.#counters = counters;
+    this.#referring = new ReferringKeys(server);
     this.#planner = planner;
     this.#server = server;
     this.#catalog = new SchemaObjectTracker(server);
@@ -93,14 +101,25 @@ export class DryRun {
     if (!isSystemSchema(database)) found.push(...this.#catalog.see({ ...statement, sql: own }));
     if (sent) found.push(...missingFeatures(statement, this.#server), ...this.#rowCounts.see(sql));
     if (sent) await this.#planner.see({ ...statement, sql: own });
+    if (sent) found.push(...((await this.#counters?.check({ ...statement, sql: own })) ?? []));
+    const referring = sent ? this.#referring.see(statement) : [];
     for (const why of found) this.#obstacles.add(why, line);
     if (!sent || !getsTrial) return;
     const verdict = this.#probe.judge(own, statement, this.#catalog.defaultsOf(database));
     const judged = verdict.then((error) => error && this.#obstacles.add(described(error, statement), line));
     // Keep a rejection as a value. #drain throws it when it reaches this entry.
     this.#outstanding.push(
-      Promise.all([judged, ...this.#unknownFunctions(statement)]).catch((error) => error),
+      Promise.all([judged, this.#match(statement, referring), ...this.#unknownFunctions(statement)]).catch(
+        (error) => error,
+      ),
     );
+  }
+
+  /** Reports those of the server's foreign `keys` that would reject the table which `statement` creates. */
+  async #match(statement: Statement, keys: readonly ForeignKey[]): Promise<void> {
+    const shape = keys.length > 0 && (await this.#probe.shapeOf(statement));
+    for (const why of shape ? rejectionsOf(statement, shape, keys) : [])
+      this.#obstacles.add(why, statement.line);
   }
 
   /**

@@ -11,13 +11,16 @@ import { PART_BYTES } from '../parse/split-statements.ts';
 import { ImportMessages } from './collect-messages.ts';
 import { answered, DryRun } from './dry-run.ts';
 import { KEY_ADVICE } from './error-advice.ts';
+import { GeneratedIds } from './find-generated-ids.ts';
 import { KeysAddedAfterRows } from './find-keys-added-after-rows.ts';
 import { describeTarget, type ImportTarget } from './inspect-server.ts';
+import { CounterKeeper } from './keep-counters.ts';
 import { type PlannedSplit, SplitPlanner } from './plan-splits.ts';
 import { serverTables } from './read-server-tables.ts';
 import { type Destination, isSystemSchema, Rewriter, refuseUnreadable } from './rewrite.ts';
 import { StatementSender } from './send-statements.ts';
 import { TransactionSplitter } from './split-transactions.ts';
+import { type CounterStore, StoredCounters } from './stored-counters.ts';
 import { TrialRun } from './validate-on-server.ts';
 
 /**
@@ -35,6 +38,8 @@ const mayBeUnlogged = ({ kind, sql }: Statement): boolean =>
   (kind === 'other' || kind === 'alter table') &&
   sql.is(/^\s*(CALL|EXECUTE)\b|\bIMPORT\b[^;]*\bTABLESPACE\b/i);
 
+/** The server that an import writes to. */
+type Target = ImportTarget & { readonly counters: CounterStore };
 type Wanted = Pick<Destination, 'users' | 'keepsDefiners'> & { readonly splitsTransactions: boolean };
 
 class Import {
@@ -49,6 +54,7 @@ class Import {
   /** The loader, which exists once loading has begun. Until then, the server is unchanged. */
   loader: StatementSender | undefined;
   readonly #keys = new KeysAddedAfterRows();
+  readonly #generatedIds = new GeneratedIds();
   readonly #database: string | undefined;
   #total = 0;
   #splits: readonly PlannedSplit[] = [];
@@ -74,6 +80,7 @@ class Import {
     for await (const statement of reader.statements(this.#counting(source))) {
       refuseUnreadable(statement);
       this.#keys.see(statement);
+      this.#generatedIds.see(statement);
       this.needsDigests ||= mayBeUnlogged(statement);
     }
     this.#total = this.bytes;
@@ -83,7 +90,7 @@ class Import {
    * Does a dry run, and throws a CommandError that lists all problems. A dump drops tables before it refills
    * them, so problems must be found before loading. `session` needs `--force`, so that it survives errors.
    */
-  async check(source: DumpInput, session: SqlSession, target: ImportTarget, wanted: Wanted): Promise<void> {
+  async check(source: DumpInput, session: SqlSession, target: Target, wanted: Wanted): Promise<void> {
     const database = this.#database;
     const obstacles = new ImportMessages();
     for (const { table, line } of target.needsKeys ? this.#keys.keyless.values() : [])
@@ -92,9 +99,15 @@ class Import {
     const rewriter = new Rewriter({ ...target, ...wanted, database }, this.#keys, new ImportMessages());
     const tables = serverTables((query) => answered(session.rows(query)));
     const planner = new SplitPlanner(target, tables, obstacles, wanted.splitsTransactions);
-    await new DryRun({ ...target, database }, rewriter, new TrialRun(session), obstacles, planner).run(
-      new DumpReader(database, target.longest).statements(this.#counting(source)),
-    );
+    const counters = await CounterKeeper.create(target.counters, target);
+    await new DryRun(
+      { ...target, database },
+      rewriter,
+      new TrialRun(session),
+      obstacles,
+      planner,
+      counters,
+    ).run(new DumpReader(database, target.longest).statements(this.#counting(source)));
     this.#splits = planner.plan;
     const lines = obstacles.lines();
     if (lines.length > 0)
@@ -103,7 +116,26 @@ class Import {
       );
   }
 
-  async load(source: DumpInput, session: SqlSession, target: ImportTarget, wanted: Wanted): Promise<void> {
+  /** Loads the dump, and closes `session`, whose locks could block the statements that restore counters. */
+  async load(source: DumpInput, session: SqlSession, target: Target, wanted: Wanted): Promise<void> {
+    const counters = await CounterKeeper.create(target.counters, target);
+    try {
+      await this.#load(source, session, target, wanted, counters).finally(() => session.close());
+    } catch (error) {
+      // If this fails too, the counters are still saved, and the next import restores them.
+      await counters.restore().catch(() => undefined);
+      throw error;
+    }
+    await counters.finish(this.messages);
+  }
+
+  async #load(
+    source: DumpInput,
+    session: SqlSession,
+    target: Target,
+    wanted: Wanted,
+    counters: CounterKeeper,
+  ): Promise<void> {
     const database = this.#database;
     await session.run(SETTINGS);
     const rewriter = new Rewriter({ ...target, ...wanted, database }, this.#keys, this.messages);
@@ -124,7 +156,7 @@ class Import {
           sent.unshift(`CREATE DATABASE IF NOT EXISTS ${unselected}`, `USE ${unselected}`);
           unselected = undefined;
         }
-        await this.#send(sent, statement, splitter, loader);
+        await this.#send(sent, statement, splitter, loader, counters);
       }
     } finally {
       // A pending server error takes precedence over a parse error, because it comes from an earlier line.
@@ -139,12 +171,17 @@ class Import {
     statement: Statement,
     splitter: TransactionSplitter,
     loader: StatementSender,
+    counters: CounterKeeper,
   ): Promise<void> {
     const own = sent.at(-1);
     if (own === undefined) return;
     for (const sql of sent.slice(0, -1)) await loader.send(sql, statement);
-    for (const sql of splitter.split({ ...statement, sql: statement.sql.with(own) }))
-      await loader.send(sql, statement);
+    const send = async (last: Statement): Promise<void> => {
+      for (const sql of splitter.split(last)) await loader.send(sql, statement);
+    };
+    const rewritten = { ...statement, sql: statement.sql.with(own) };
+    if (statement.kind === 'rows') await send(rewritten);
+    else await counters.run(rewritten, this.#generatedIds.mayBeIn(statement), loader, send);
     if (!statement.part || statement.part === 'last') this.statements += 1;
   }
 
@@ -171,6 +208,7 @@ export async function importDump(
   const run = new Import(database);
   let source: DumpInput | undefined;
   let session: SqlSession | undefined;
+  let own: SqlSession | undefined;
   try {
     await withProgress(
       () => run.progress(),
@@ -181,8 +219,8 @@ export async function importDump(
         session = run.needsDigests
           ? new SqlSession(kubectl, pod, options)
           : await SqlSession.outOfDigests(kubectl, pod, options);
-        const own = new SqlSession(kubectl, pod);
-        const target = await describeTarget(own).finally(() => own.close());
+        own = await SqlSession.outOfDigests(kubectl, pod);
+        const target = { ...(await describeTarget(own)), counters: new StoredCounters(own) };
         const wanted = { users: mysql.spec.users ?? [], keepsDefiners, splitsTransactions };
         const probing = await SqlSession.outOfDigests(kubectl, pod, [
           USER_SQL_OPTION,
@@ -203,6 +241,7 @@ export async function importDump(
     throw new CommandError([...run.messages.lines(run.loader?.line), failure, outcome].join('\n'), { cause });
   } finally {
     await session?.close();
+    await own?.close();
     await source?.close();
   }
   return [

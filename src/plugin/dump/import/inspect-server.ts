@@ -5,6 +5,7 @@ import { MAX_STATEMENT_BYTES } from '../parse/split-statements.ts';
 import type { DryRunServer } from './dry-run.ts';
 import type { PlanningServer } from './plan-splits.ts';
 import { type AccountPrivileges, readAccountPrivileges } from './read-database-owners-and-privileges.ts';
+import { readForeignKeys } from './read-foreign-keys.ts';
 import type { Constraint } from './rewrite-mariadb-and-myisam-constraints.ts';
 
 export interface ImportTarget extends DryRunServer, PlanningServer {
@@ -42,7 +43,7 @@ export async function describeTarget(session: SqlSession): Promise<ImportTarget>
     keyring,
     triggers,
     procedures,
-    [[autocommit, compressesLog] = []],
+    [[autocommit, lowersNames, compressesLog] = []],
     [[longest, collation = '', transactionLimit, needsKeys] = []],
   ] = await Promise.all([
     session.rows('SELECT User, Host FROM mysql.user'),
@@ -59,16 +60,21 @@ export async function describeTarget(session: SqlSession): Promise<ImportTarget>
     session.rows('SELECT 1 /*!80024 FROM performance_schema.keyring_component_status */'),
     from('TRIGGERS', 'DISTINCT EVENT_OBJECT_SCHEMA, EVENT_OBJECT_TABLE'),
     from("ROUTINES WHERE ROUTINE_TYPE = 'PROCEDURE'", 'ROUTINE_NAME, ROUTINE_DEFINITION'),
-    session.rows('SELECT @@GLOBAL.autocommit /*!80020 , @@GLOBAL.binlog_transaction_compression */'),
+    session.rows(
+      'SELECT @@GLOBAL.autocommit, @@lower_case_table_names /*!80020 , @@GLOBAL.binlog_transaction_compression */',
+    ),
     session.rows(`SELECT @@max_allowed_packet, @@collation_server,
         IF(${IS_IN_GROUP}, ${TRANSACTION_LIMIT}, 0), ${IS_IN_GROUP} AND NOT
         EXISTS (SELECT 1 FROM performance_schema.session_variables WHERE VARIABLE_NAME = 'sql_generate_invisible_primary_key' AND VARIABLE_VALUE = 'ON')`),
   ]);
+  const tableNames = tables.map((row) => row.join('.'));
   return {
     accounts: accounts.map((row) => row.join('@')),
     rights: await readAccountPrivileges(session),
     collations: [['', collation], ...schemas.map(([name = '', its = '']) => [name, its] as const)],
-    tables: tables.map((row) => row.join('.')),
+    tables: tableNames,
+    foreignKeys: await readForeignKeys(session, tableNames),
+    ignoresCase: lowersNames === '1',
     functions: functions.map((row) => row.join('.')),
     constraints: constraints.map(([database = '', table = '', name = '', type = '']) => ({
       database,

@@ -1,12 +1,12 @@
 /**
- * Rewrites indexes and constraints that MariaDB or MyISAM allow but MySQL's InnoDB does not. No rewrite
+ * Rewrites indexes and constraints that MariaDB allows but MySQL's InnoDB does not. No rewrite
  * weakens a constraint.
  */
 
 import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { quoteName } from '../../../mysql/sql/quote.ts';
 import { columnsAt, type Statement, tableOf } from '../parse/classify-statements.ts';
-import { COLUMN, columnOf, columnsOf, indexesOf, withItems } from '../parse/create-table.ts';
+import { columnOf, columnsOf } from '../parse/create-table.ts';
 import { IDENTIFIER, type MaskedSql, NAME, pattern } from '../parse/search-outside-quotes.ts';
 import type { ReportChange } from './rewrite-table-definitions.ts';
 
@@ -17,7 +17,7 @@ export function withMysqlConstraints(create: MaskedSql, report: ReportChange): M
   const from = columnsAt(create);
   if (!from) return create;
   const names = columnsOf(create).map(({ name }) => name);
-  const adapted = create.mapList(from, (item) => {
+  return create.mapList(from, (item) => {
     const column = columnOf(item);
     if (column)
       return withTableLevelCheck(item, (name) => name !== column.name && names.includes(name), report);
@@ -26,7 +26,6 @@ export function withMysqlConstraints(create: MaskedSql, report: ReportChange): M
       return `${before}${not ? 'VISIBLE' : 'INVISIBLE'}`;
     });
   });
-  return withAutoIncrementIndex(adapted, report);
 }
 
 /**
@@ -47,23 +46,6 @@ function withTableLevelCheck(
     return column;
   report('moved a CHECK that names other columns from its column to the table');
   return column.with(`${column.text.slice(0, at)}, ${check.text}`);
-}
-
-/**
- * Adds an index on an AUTO_INCREMENT column that is only a later part of a composite key. MyISAM allows such
- * a key, and numbers the rows separately for each key prefix. InnoDB needs an index that begins with the
- * column.
- */
-function withAutoIncrementIndex(create: MaskedSql, report: ReportChange): MaskedSql {
-  const counter = columnsOf(create).find(({ definition }) => definition.is(/\bAUTO_INCREMENT\b/i));
-  if (!counter) return create;
-  const places = indexesOf(create).map(({ parts }) => parts.findIndex(({ name }) => name === counter.name));
-  if (places.includes(0) || !places.some((place) => place > 0)) return create;
-  const name = counter.definition.match(COLUMN)[2];
-  report(
-    `added an index on the AUTO_INCREMENT column ${name}: new rows are numbered through the table, not within each group`,
-  );
-  return withItems(create, ` KEY (${name})`);
 }
 
 export interface Constraint {

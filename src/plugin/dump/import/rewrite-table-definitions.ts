@@ -20,12 +20,17 @@ const OPTION = pattern`(?<![\w$])(${NAME})\s*=\s*('_*'|\w+)|\b(?:DATA|INDEX) DIR
 const STORAGE =
   /^((PAGE_CHECKSUM|TRANSACTIONAL|PAGE_COMPRESSED|PAGE_COMPRESSION_LEVEL|ENCRYPTION_KEY_ID|IETF_QUOTES)=.*|ROW_FORMAT=(FIXED|PAGE)|ENCRYPTED=(NO|DEFAULT))$/i;
 
-export function withInnoDb(sql: MaskedSql, report: ReportChange): MaskedSql {
-  // Search only the table options. In the column list or a SELECT, words such as ENGINE are column names.
+/** Returns the range of a statement's table options. Elsewhere, words such as ENGINE are column names. */
+function optionsRange(sql: MaskedSql): readonly [from: number, end: number] {
   const columns = columnsAt(sql);
-  const [from, end] = columns
-    ? [sql.list(columns).end, sql.text.length]
-    : [0, sql.mask.search(/\b(SELECT|CHECK)\b|$/i)];
+  return columns ? [sql.list(columns).end, sql.text.length] : [0, sql.mask.search(/\b(SELECT|CHECK)\b|$/i)];
+}
+
+/** True if the statement names an engine that the import changes to InnoDB. */
+export const hasOtherEngine = (sql: MaskedSql): boolean => sql.slice(...optionsRange(sql)).is(ENGINE);
+
+export function withInnoDb(sql: MaskedSql, report: ReportChange): MaskedSql {
+  const [from, end] = optionsRange(sql);
   const own = sql.with(sql.text.slice(from, end));
   // Remove KEY_BLOCK_SIZE when the engine changes. MyISAM gives it in bytes, and in InnoDB it turns on
   // compression.

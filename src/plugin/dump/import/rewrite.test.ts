@@ -109,6 +109,53 @@ for (const name of ['mysql-5.7', 'mariadb', 'phpmyadmin'])
       await assert.rejects(sent(dump.slice(0, index)), /truncated|no SQL statement/);
   });
 
+test('a dump import expects closing lines from phpMyAdmin only if its version and options write them', async () => {
+  const saved = '/*!40101 SET @OLD_CHARACTER_SET_CLIENT=@@CHARACTER_SET_CLIENT */;';
+  const dump = (version: string, header = '') =>
+    `-- phpMyAdmin SQL Dump\n-- version ${version}\n\nSET time_zone = "+00:00";${header}\nDO 1;`;
+  for (const complete of [dump('3.5.5'), dump('4.0.4'), dump('3.3.7deb7', saved), dump('2.11.6', saved)])
+    assert.equal((await sent(complete)).at(-1)?.[1], 'DO 1');
+  for (const cut of [dump('3.4.5', saved), dump('5.2.1', saved), dump('3.3.9', 'START TRANSACTION;')])
+    await assert.rejects(sent(cut), /truncated/);
+});
+
+test('a dump import refuses a dump of Sequel Ace that is cut after a trigger, and accepts the whole one', async () => {
+  const cut = `/*!40101 SET @OLD_CHARACTER_SET_CLIENT=@@CHARACTER_SET_CLIENT */;
+    /*!40101 SET @OLD_SQL_MODE='NO_AUTO_VALUE_ON_ZERO', SQL_MODE='NO_AUTO_VALUE_ON_ZERO' */;
+    /*!50003 CREATE */ /*!50003 TRIGGER x BEFORE INSERT ON a FOR EACH ROW SET NEW.n = 1 */;
+    /*!50003 SET SESSION SQL_MODE=@OLD_SQL_MODE */;`;
+  await assert.rejects(sent(cut), /truncated/);
+  await assert.rejects(sent(`${cut} DO 1;`), /truncated/);
+  await sent(`${cut} /*!40101 SET SQL_MODE=@OLD_SQL_MODE */;`);
+  await sent('SET @OLD_SQL_MODE=@@SQL_MODE; DO 1; SET SESSION SQL_MODE=@OLD_SQL_MODE;');
+});
+
+test('a dump import adds an index when a later ALTER TABLE makes the second column of a key AUTO_INCREMENT', async () => {
+  const dump = (keys: string) =>
+    rewritten(`CREATE TABLE b (g int, id int) ENGINE=MyISAM; ALTER TABLE b ${keys};
+      ALTER TABLE b MODIFY id int AUTO_INCREMENT, AUTO_INCREMENT=3`);
+  assert.match(await dump('ADD PRIMARY KEY (g,id)'), /AUTO_INCREMENT=3, ADD KEY \(id\)$/);
+  assert.match(await dump('ADD PRIMARY KEY (g,id), ADD KEY (id)'), /AUTO_INCREMENT=3$/);
+});
+
+test('a dump import removes the foreign keys of a MyISAM table but keeps their indexes, and keeps those of an InnoDB table', async () => {
+  const key = 'FOREIGN KEY (p) REFERENCES p(id) ON DELETE SET NULL';
+  const table = (items: string, engine: string) =>
+    `CREATE TABLE c (id int KEY, p int${items}) ENGINE=${engine}`;
+  for (const [items, kept] of [
+    [`, ${key}`, ', KEY (p)'],
+    [`, CONSTRAINT \`to p\` ${key}`, ', KEY `to p` (p)'],
+    [`, CONSTRAINT k ${key}, KEY k (p, id)`, ', KEY k (p, id)'],
+    [' REFERENCES p(id) ON DELETE CASCADE', ' '],
+  ] as const) {
+    assert.equal(await rewritten(table(items, 'MyISAM')), table(kept, 'InnoDB'));
+    assert.equal(await rewritten(table(items, 'InnoDB')), table(items, 'InnoDB'));
+  }
+  const altered = (first: string) => rewritten(`${table('', 'MyISAM')}; ${first} ALTER TABLE c ADD ${key}`);
+  assert.match(await altered(''), /ALTER TABLE c ADD KEY \(p\)$/);
+  assert.match(await altered('ALTER TABLE c ENGINE=InnoDB;'), /SET NULL$/);
+});
+
 describe('changes', () => {
   for (const [from, to] of [
     ["SET @@GLOBAL.GTID_PURGED=/*!80000 '+'*/ 'a:1,\nb:2'", 'SET @import_removed = NULL'],

@@ -28,6 +28,7 @@ import {
   ConstraintNames,
   withMysqlConstraints,
 } from './rewrite-mariadb-and-myisam-constraints.ts';
+import { MyisamKeys } from './rewrite-myisam-keys.ts';
 import { rewriteRoutineTypesAndEngines } from './rewrite-routine-types-and-engines.ts';
 import {
   type ReportChange,
@@ -116,6 +117,7 @@ export class Rewriter {
   readonly #withoutEnum = new Set<string>();
   readonly #constraints: ConstraintNames;
   readonly #generated = new GeneratedColumns();
+  readonly #myisamKeys = new MyisamKeys();
   #addedModes = '';
 
   constructor(destination: Destination, keys: KeysAddedAfterRows, messages: ImportMessages) {
@@ -166,8 +168,7 @@ export class Rewriter {
       report(`changed ALTER DATABASE ${database} to ${chosen}`);
       return redirected(sql, chosen);
     }
-    if (kind === 'alter table')
-      return this.#constraints.withUniqueNames(withInnoDb(sql, report), statement, report);
+    if (kind === 'alter table') return this.#withKeys(withInnoDb(sql, report), statement, report);
     if (kind !== 'create table')
       return this.#definers.rewrite(
         { ...statement, sql: rewriteRoutineTypesAndEngines(sql, report) },
@@ -179,7 +180,12 @@ export class Rewriter {
     const create = withMysqlColumns(withInnoDb(sql, report), report);
     const keys = this.#keys.definitions.get(number);
     const whole = withMysqlConstraints(keys ? withItems(create, keys) : create, report);
-    return this.#constraints.withUniqueNames(whole, statement, report);
+    return this.#withKeys(whole, statement, report);
+  }
+
+  #withKeys(sql: MaskedSql, statement: Statement, report: ReportChange): MaskedSql {
+    const adapted = this.#myisamKeys.adapt(sql, statement, report);
+    return this.#constraints.withUniqueNames(adapted, statement, report);
   }
 
   #rows(statement: Statement, report: ReportChange): readonly string[] {

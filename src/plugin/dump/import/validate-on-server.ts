@@ -8,6 +8,8 @@ import { quoteBytes } from '../../../mysql/sql/quote.ts';
 import type { SqlSession } from '../../client/sql-session.ts';
 import { ALTER_TABLE, columnsAt, type Statement, tableOf } from '../parse/classify-statements.ts';
 import { type MaskedSql, NAME, pattern } from '../parse/search-outside-quotes.ts';
+import type { TableShape } from './match-foreign-key.ts';
+import { readShape } from './read-foreign-keys.ts';
 import { programKind } from './rewrite-routine-types-and-engines.ts';
 import { CHARACTER_OPTION } from './track-schema-objects.ts';
 
@@ -59,7 +61,7 @@ const REPEATABLE_CHANGE =
 const MAX_CHANGES = 8;
 
 export class TrialRun {
-  readonly #session: Pick<SqlSession, 'errorOf'>;
+  readonly #session: Pick<SqlSession, 'errorOf' | 'rows'>;
   readonly #scratch = `mysql.import_${randomBytes(6).toString('hex')}`;
   /** For each table whose definition is known, the statements that create its temporary copy. */
   readonly #tables = new Map<string, readonly string[]>();
@@ -73,7 +75,7 @@ export class TrialRun {
    * The session needs `--force` to survive errors. Its default database must be performance_schema, where
    * nothing can be written.
    */
-  constructor(session: Pick<SqlSession, 'errorOf'>) {
+  constructor(session: Pick<SqlSession, 'errorOf' | 'rows'>) {
     this.#session = session;
   }
 
@@ -101,6 +103,21 @@ export class TrialRun {
     )
       this.#tables.clear();
     return steps ? firstError([parsed, this.#build(steps)]) : parsed;
+  }
+
+  /**
+   * Resolves with the columns and indexes of the table that `judge` has just been given, as the server
+   * interprets them, or with undefined if they are unknown.
+   */
+  async shapeOf(statement: Statement): Promise<TableShape | undefined> {
+    const steps = this.#tables.get(tableOf(statement));
+    if (!steps) return undefined;
+    const [, shape] = await Promise.all([
+      Promise.all(steps.map((step) => this.#execute(step))),
+      readShape(this.#session, this.#scratch),
+      this.#session.errorOf(`DROP TEMPORARY TABLE IF EXISTS ${this.#scratch}`),
+    ]);
+    return shape;
   }
 
   async lacksFunction(name: string): Promise<boolean> {

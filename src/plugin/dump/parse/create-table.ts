@@ -1,7 +1,7 @@
 /** Parses the columns and indexes of a CREATE TABLE statement. */
 
 import { unquoted } from '../../../mysql/sql/lexer.ts';
-import { columnsAt } from './classify-statements.ts';
+import { ALTER_TABLE, columnsAt } from './classify-statements.ts';
 import { type MaskedSql, NAME, pattern } from './search-outside-quotes.ts';
 
 export interface ColumnDefinition {
@@ -42,6 +42,20 @@ export function withItems(create: MaskedSql, added: string): MaskedSql {
   const { end } = create.list(columnsAt(create) ?? 0);
   return create.with(`${create.text.slice(0, end)},${added}${create.text.slice(end)}`);
 }
+
+/** Matches the words before the definition in a clause of ALTER TABLE that defines a column or an index. */
+const DEFINING = pattern`^\s*(?:(?:ADD|MODIFY)\b(?: COLUMN\b)?|CHANGE\b(?: COLUMN\b)?\s*${NAME})`;
+
+/** Returns a CREATE TABLE with the given definitions, or with those in the given clauses of ALTER TABLE. */
+export const tableWith = (like: MaskedSql, items: readonly MaskedSql[]): MaskedSql =>
+  like.with(`CREATE TABLE t (${items.map((item) => item.replace(DEFINING, () => '').text)}\n)`);
+
+/** Returns a CREATE TABLE with the columns and indexes that an ALTER TABLE adds or redefines. */
+export const definitionsAddedBy = (alter: MaskedSql): MaskedSql =>
+  tableWith(
+    alter,
+    alter.list(alter.match(ALTER_TABLE)[0]?.length ?? 0).items.filter((item) => item.is(DEFINING)),
+  );
 
 export function columnOf(definition: MaskedSql): ColumnDefinition | undefined {
   const [, , name, type] = definition.match(COLUMN);
