@@ -18,7 +18,8 @@ export interface Change {
   readonly object?: string;
   /**
    * What an ALTER TABLE does, each kind once: keywords such as `ADD COLUMN`, `DROP COLUMN`, `MODIFY COLUMN`,
-   * `CHANGE COLUMN`, `RENAME COLUMN`, `RENAME TO`, `ADD INDEX` or `TRUNCATE PARTITION`.
+   * `CHANGE COLUMN`, `RENAME COLUMN`, `RENAME TO`, `ADD INDEX` or `TRUNCATE PARTITION`. `OTHER` stands for a
+   * clause that could not be read.
    */
   readonly alterations?: readonly string[];
   /** The table's new name. The renames of one statement are listed in their order. */

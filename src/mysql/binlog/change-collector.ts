@@ -127,12 +127,14 @@ export class ChangeCollector implements EventReader {
   }
 
   #add(change: Change): void {
-    this.#changes.set(keyOf(change), change);
+    // One statement can rename a table several times, and each of those steps counts.
+    const key = change.renamedTo ? String(this.#changes.size) : keyOf(change);
+    this.#changes.set(key, change);
   }
 }
 
-const keyOf = ({ kind, verb, database, table, object }: Change): string =>
-  [kind, verb, database, table, object].join('\0');
+const keyOf = ({ kind, verb, database, table, object, alterations }: Change): string =>
+  [kind, verb, database, table, object, alterations].join('\0');
 
 const isStatement = (type: number): boolean =>
   type === STATEMENT_EVENTS.query || type === STATEMENT_EVENTS.loadData;

@@ -3,13 +3,15 @@
  * statement, so its syntax needs no checking. Source: MySQL manual, Data Definition Statements.
  */
 import type { Change } from '../../api/history.ts';
+import { type Details, describeAlterTable } from './describe-alter.ts';
 import { type QualifiedName, type StatementCursor, tableFields } from './statement-cursor.ts';
 
-type Names = Pick<Change, 'database' | 'table' | 'object'>;
-type NameReader = (cursor: StatementCursor, action: string) => Names[];
+type NameReader = (cursor: StatementCursor, action: string) => Details[];
 
-const tables: NameReader = (cursor, action) =>
-  (action === 'ALTER' ? alteredTables(cursor) : listedNames(cursor)).map(tableFields);
+const tables: NameReader = (cursor, action) => {
+  if (action === 'ALTER') return describeAlterTable(cursor);
+  return action === 'RENAME' ? renamedTables(cursor) : listedNames(cursor).map(tableFields);
+};
 
 const objects: NameReader = (cursor) => listedNames(cursor).map(objectFields);
 
@@ -116,16 +118,21 @@ function listedNames(cursor: StatementCursor): (QualifiedName | undefined)[] {
   return names;
 }
 
-/** Reads the table of an ALTER TABLE, its new name, and the table with which it exchanges a partition. */
-function alteredTables(cursor: StatementCursor): (QualifiedName | undefined)[] {
-  const names = [cursor.qualifiedName()];
-  while (cursor.find('RENAME', 'WITH TABLE')) {
-    if (cursor.take('COLUMN', 'INDEX', 'KEY')) continue;
-    cursor.take('TO', 'AS', '=');
-    names.push(cursor.qualifiedName());
-  }
-  return names;
+/**
+ * Reads the pairs of a RENAME TABLE, and returns each old name with its new one, in order. A new name is also
+ * listed by itself, so that a search finds it, unless it is among the old names.
+ */
+function renamedTables(cursor: StatementCursor): Details[] {
+  const names = listedNames(cursor);
+  const keyOf = (name: QualifiedName | undefined): string => JSON.stringify(name ?? {});
+  const oldNames = new Set(names.filter((_, index) => index % 2 === 0).map(keyOf));
+  return names.flatMap((name, index): Details[] => {
+    if (index % 2 === 1) return oldNames.has(keyOf(name)) ? [] : [tableFields(name)];
+    const to = names[index + 1];
+    if (!to) return [tableFields(name)];
+    return [{ ...tableFields(name), renamedTo: { database: to.database, table: to.name } }];
+  });
 }
 
-const objectFields = (object: QualifiedName | undefined): Names =>
+const objectFields = (object: QualifiedName | undefined): Details =>
   object ? { database: object.database, object: object.name } : {};

@@ -11,7 +11,7 @@ const REPLACE_KINDS: readonly ChangeKind[] = ['insert', 'update', 'delete'];
 /** Returns undefined, and consumes nothing, if the statement is of another kind. */
 export function describeDml(cursor: StatementCursor): Change[] | undefined {
   const verb = cursor.take('WITH')
-    ? findOutsideParentheses(cursor, 'UPDATE', 'DELETE')
+    ? cursor.findOutsideParentheses('UPDATE', 'DELETE')
     : cursor.take('INSERT', 'REPLACE', 'UPDATE', 'DELETE', 'LOAD DATA', 'LOAD XML');
   if (!verb) return undefined;
   const changes = (kinds: readonly ChangeKind[], table: QualifiedName | undefined): Change[] =>
@@ -39,7 +39,7 @@ export function describeDml(cursor: StatementCursor): Change[] | undefined {
 
 function updatedTable(cursor: StatementCursor): QualifiedName | undefined {
   const table = cursor.qualifiedName();
-  return findOutsideParentheses(cursor, 'SET', ',', 'JOIN', 'STRAIGHT_JOIN') === 'SET' ? table : undefined;
+  return cursor.findOutsideParentheses('SET', ',', 'JOIN', 'STRAIGHT_JOIN') === 'SET' ? table : undefined;
 }
 
 function tableDeletedFrom(cursor: StatementCursor): QualifiedName | undefined {
@@ -47,16 +47,5 @@ function tableDeletedFrom(cursor: StatementCursor): QualifiedName | undefined {
   // The forms for several tables list aliases, either before FROM or between FROM and USING.
   if (!cursor.take('FROM')) return undefined;
   const table = cursor.qualifiedName();
-  return findOutsideParentheses(cursor, 'USING', 'WHERE') === 'USING' || cursor.hasRunOut ? undefined : table;
-}
-
-function findOutsideParentheses<Phrase extends string>(
-  cursor: StatementCursor,
-  ...phrases: readonly Phrase[]
-): Phrase | undefined {
-  for (;;) {
-    const found = cursor.find<Phrase | '('>('(', ...phrases);
-    if (found !== '(') return found;
-    cursor.skipParentheses();
-  }
+  return cursor.findOutsideParentheses('USING', 'WHERE') === 'USING' || cursor.hasRunOut ? undefined : table;
 }

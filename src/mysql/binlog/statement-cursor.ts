@@ -37,6 +37,11 @@ export class StatementCursor {
     return this.#isTruncated && this.#isAtEnd;
   }
 
+  /** True if nothing but a semicolon is left of the statement. */
+  get isAtEnd(): boolean {
+    return ['', ';'].includes(this.#peek(0));
+  }
+
   /** Consumes and returns the first of `phrases` that comes next. A phrase is tokens joined by spaces. */
   take<Phrase extends string>(...phrases: readonly Phrase[]): Phrase | undefined {
     const found = phrases.find((phrase) =>
@@ -72,6 +77,15 @@ export class StatementCursor {
       this.skip();
     }
     return undefined;
+  }
+
+  /** Like `find`, but passes over everything in parentheses. */
+  findOutsideParentheses<Phrase extends string>(...phrases: readonly Phrase[]): Phrase | undefined {
+    for (;;) {
+      const found = this.find<Phrase | '('>('(', ...phrases);
+      if (found !== '(') return found;
+      this.skipParentheses();
+    }
   }
 
   /** Consumes everything up to and including the parenthesis that closes the one consumed last. */

@@ -33,3 +33,32 @@ test('the output of `kubectl mysql history` escapes control characters in names,
     'The list stops at --limit 2. For older transactions, raise it, or set --until-time 2026-12-17T11:00:01.000000Z',
   ]);
 });
+
+test('the output of `kubectl mysql history` shows what an ALTER TABLE does, the direction of each rename, and the name of a trigger or index', () => {
+  const shown = (verb: string, ...details: object[]) => {
+    const changes = details.map((one) => ({ kind: 'ddl', verb, database: 'a', table: 't', ...one }) as const);
+    const transactions = [{ time: 'noon', gtid: 'a:1', bytes: 1, changes }];
+    return formatListing({ transactions, covered: [], gaps: [], isTruncated: false })[1]?.replace(
+      /.*1 B +/,
+      '',
+    );
+  };
+  const to = (table: string) => ({ renamedTo: { database: 'a', table } });
+  assert.equal(
+    shown(
+      'ALTER TABLE',
+      {
+        alterations: ['RENAME COLUMN', 'DROP COLUMN', 'RENAME TO'],
+        renamedColumns: [{ from: 'x', to: 'y' }],
+        ...to('u'),
+      },
+      { table: 'u' },
+    ),
+    'ALTER TABLE a.t (RENAME COLUMN x TO y, DROP COLUMN, RENAME TO a.u)',
+  );
+  assert.equal(
+    shown('RENAME TABLE', to('old'), { table: 'old' }, { table: 'new', ...to('t') }),
+    'RENAME TABLE a.t TO a.old, RENAME TABLE a.new TO a.t',
+  );
+  assert.equal(shown('CREATE TRIGGER', { object: 'audit' }), 'CREATE TRIGGER audit ON a.t');
+});

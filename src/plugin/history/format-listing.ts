@@ -5,11 +5,32 @@ import { formatBytes } from '../client/progress.ts';
 import { table } from '../client/terminal-format.ts';
 import { printable } from './printable.ts';
 
-const describeChange = ({ kind, verb, database, table: name, object }: Change): string =>
-  [verb ?? kind, [database, name ?? object].filter(Boolean).join('.')].filter(Boolean).join(' ');
+const nameOf = ({ database, table: name, object }: Omit<Change, 'kind'>): string =>
+  [database, name ?? object].filter(Boolean).join('.');
 
-const describeChanges = (changes: readonly Change[]): string =>
-  printable(changes.map(describeChange).join(', ')) || 'none';
+/** Returns the alterations of an ALTER TABLE, with the old and new names in place of a bare rename. */
+function alterationsOf({ alterations = [], renamedTo, renamedColumns = [] }: Change): string[] {
+  const columns = renamedColumns.map(({ from, to }) => `RENAME COLUMN ${from} TO ${to}`);
+  const others = alterations
+    .filter((one) => one !== 'RENAME COLUMN' || columns.length === 0)
+    .map((one) => (one === 'RENAME TO' && renamedTo ? `${one} ${nameOf(renamedTo)}` : one));
+  return [...columns, ...others];
+}
+
+function describeChange(change: Change): string {
+  const { kind, verb, table: name, object, alterations, renamedTo } = change;
+  const words = [verb ?? kind, name && object && `${object} ON`, nameOf(change)];
+  if (alterations) words.push(`(${alterationsOf(change).join(', ')})`);
+  else if (renamedTo) words.push('TO', nameOf(renamedTo));
+  return words.filter(Boolean).join(' ');
+}
+
+/** A table's new name is also a change of its own, which would only repeat what its rename shows. */
+function describeChanges(changes: readonly Change[]): string {
+  const newNames = new Set(changes.map(({ renamedTo }) => renamedTo && nameOf(renamedTo)));
+  const shown = changes.filter((change) => change.renamedTo || !newNames.has(nameOf(change)));
+  return printable(shown.map(describeChange).join(', ')) || 'none';
+}
 
 const describeGap = ({ from, to, why }: HistoryGap): string =>
   `Gap${from ? ` from ${from}` : ''}${to ? ` until ${to}` : ''}: ${why}`;

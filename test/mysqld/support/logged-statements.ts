@@ -30,6 +30,13 @@ export const DDL: readonly Case[] = [
     'ddl RENAME TABLE a.x`.y',
     'ddl RENAME TABLE b.u',
   ],
+  [
+    'RENAME TABLE t TO x, x TO t, t TO x, x TO t',
+    'ddl RENAME TABLE a.t',
+    'ddl RENAME TABLE a.x',
+    'ddl RENAME TABLE a.t',
+    'ddl RENAME TABLE a.x',
+  ],
   [`ALTER TABLE b.u COMMENT 'a\\' RENAME ${SECRET}', RENAME u`, 'ddl ALTER TABLE b.u', 'ddl ALTER TABLE a.u'],
   [
     'ALTER TABLE u RENAME COLUMN v TO w; ALTER TABLE u CHANGE w v TEXT',
