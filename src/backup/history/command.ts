@@ -8,6 +8,7 @@ import { storeFrom } from '../store/from-env.ts';
 import { type Store, StoreError } from '../store/store.ts';
 import { findMembers } from './find-members.ts';
 import { parseQuery, type Query } from './query.ts';
+import { notesOnUnknownNames, withParents } from './read-catalog.ts';
 import { Search } from './search.ts';
 import { surveyBucket } from './survey-bucket.ts';
 
@@ -71,8 +72,12 @@ export async function searchHistory(query: Query, job: HistoryJob): Promise<Hist
         `${why}. A search needs a running member, or the store, namespace and name under which the log was archived`,
       );
     }
-    search = new Search(query, { members, bucket, now, note, signal });
+    const logs = members?.logs ?? [];
+    search = new Search(await withParents(query, logs, note), { members, bucket, now, note, signal });
     const history = await search.run();
+    if (history.transactions.length === 0)
+      for (const text of await notesOnUnknownNames(query, logs)) note(text);
+    signal.throwIfAborted();
     return { ...history, ...(notes.size > 0 && { notes: [...notes] }) };
   } finally {
     clearInterval(timer);

@@ -7,6 +7,7 @@ import { BinlogDump, Purged } from '../../mysql/binlog/stream-from-member.ts';
 import { type GtidSet, intersection, isEmpty, parseGtidSet, subtract, union } from '../../mysql/gtid.ts';
 import type { Target } from '../../mysql/sql/connect.ts';
 import { withMemberSession } from '../../mysql/sql/member-session.ts';
+import type { Row } from '../../mysql/sql/queryable.ts';
 import { quoteText } from '../../mysql/sql/quote.ts';
 import { messageOf } from '../../util/error-message.ts';
 import type { LogPart } from './log-part.ts';
@@ -18,6 +19,8 @@ export interface MemberLog {
   readonly purged: GtidSet;
   /** Yields the files that have any of the transactions `wanted`, newest first. */
   readonly files: (wanted: GtidSet) => AsyncIterable<LogPart>;
+  /** Runs a query on a connection of its own. */
+  readonly rows: (sql: string) => Promise<readonly Row[]>;
 }
 
 /** The timeout of a query in milliseconds. SHOW BINARY LOGS hangs on a full volume. */
@@ -62,7 +65,7 @@ export async function openMemberLog(target: Target, now: number, signal: AbortSi
       last = start.begun;
     }
   }
-  return { name: target.name, executed, purged, files };
+  return { name: target.name, executed, purged, files, rows };
 }
 
 /** Reads only the first chunk of a dump, whose format description event tells when the file was created. */

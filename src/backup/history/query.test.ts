@@ -53,6 +53,18 @@ test("a binlog history search omits empty transactions, and omits those that cha
   assert.ok(passes({}, own, INSERT) && passes({ database: own.database }, own));
 });
 
+test('a binlog history search for deletes also finds TRUNCATE of a table or a partition, but no other DDL', () => {
+  const ddl = [
+    { verb: 'TRUNCATE TABLE' },
+    { verb: 'ALTER TABLE', alterations: ['TRUNCATE PARTITION'] },
+    { verb: 'ALTER TABLE', alterations: ['ADD INDEX'] },
+  ];
+  assert.deepEqual(
+    ddl.map((one) => passes({ kinds: ['delete'] }, { ...INSERT, kind: 'ddl', ...one })),
+    [true, true, false],
+  );
+});
+
 test('an invalid history query is refused with the field to correct', () => {
   assert.throws(() => parseQuery(undefined), /must be JSON like/);
   assert.throws(() => passes({ limit: 10_001 }), /limit .* from 1 to 10000/);

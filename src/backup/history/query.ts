@@ -2,6 +2,7 @@
 import {
   CHANGE_KINDS,
   type Change,
+  type ChangeKind,
   type HistoryEntry,
   type HistoryQuery,
   MAX_LIMIT,
@@ -19,7 +20,18 @@ export type Query = Omit<HistoryQuery, 'since' | 'until'> & {
   readonly until: number;
   /** If set, exactly these transactions match, whatever they have changed. */
   readonly gtids?: GtidSet;
+  /** The `rowChangeKey` of each change that matches too, because it can cascade into the selected tables. */
+  readonly cascading?: ReadonlySet<string>;
 };
+
+export interface RowChange {
+  readonly kind: ChangeKind;
+  readonly database: string;
+  readonly table: string;
+}
+
+export const rowChangeKey = ({ kind, database = '', table = '' }: Change): string =>
+  [kind, foldCase(database), foldCase(table)].join('\0');
 
 const isTime: Check = (value) => typeof value === 'string' && microsOf(value) !== undefined;
 const listOf =
@@ -78,9 +90,11 @@ function assertQuery(query: unknown): asserts query is HistoryQuery {
 /** True if a transaction passes all filters but the period. In doubt it passes, as it may be the mistake. */
 export const matches = (query: Query, { bytes, changes }: Pick<HistoryEntry, 'bytes' | 'changes'>): boolean =>
   bytes >= (query.minBytes ?? 0) &&
-  changes.some(
-    (change) => isOfKind(query, change) && isInDatabase(query, change) && isOfTable(query, change),
-  );
+  changes.some((change) => isSelected(query, change) || query.cascading?.has(rowChangeKey(change)));
+
+/** True if a change passes the filters by kind, database and table. */
+export const isSelected = (query: Query, change: Change): boolean =>
+  isOfKind(query, change) && isInDatabase(query, change) && isOfTable(query, change);
 
 /**
  * Matches the verbs that name no table because they change none, unlike DROP DATABASE. The rows before an XA
@@ -89,8 +103,14 @@ export const matches = (query: Query, { bytes, changes }: Pick<HistoryEntry, 'by
 const CHANGES_NO_TABLE =
   /^(GRANT|REVOKE|FLUSH|ROLLBACK|XA PREPARE|(CREATE|ALTER) DATABASE)\b|\b(USER|ROLE|PASSWORD)$/;
 
-const isOfKind = ({ kinds }: Query, change: Change): boolean =>
-  !kinds?.length || (change.kind === 'other' ? mayChangeAnyTable(change) : kinds.includes(change.kind));
+function isOfKind({ kinds }: Query, change: Change): boolean {
+  if (!kinds?.length) return true;
+  if (change.kind === 'other') return mayChangeAnyTable(change);
+  return kinds.includes(change.kind) || (kinds.includes('delete') && truncates(change));
+}
+
+const truncates = ({ verb, alterations = [] }: Change): boolean =>
+  verb === 'TRUNCATE TABLE' || alterations.includes('TRUNCATE PARTITION');
 
 function isInDatabase({ database }: Query, change: Change): boolean {
   if (database === undefined) return change.database !== OWNERS_SCHEMA;
@@ -112,7 +132,7 @@ const mayChangeAnyTable = ({ object, verb = '' }: Change): boolean =>
  * Compares names without regard to letter case. With lower_case_table_names, row events have a name in lower
  * case and DDL has it as it was typed, and the log does not record that setting.
  */
-const isSameName = (one: string, other: string): boolean =>
+export const isSameName = (one: string, other: string): boolean =>
   one === other || foldCase(one) === foldCase(other);
 
 /** Folds letter case. MySQL maps İ to i and Σ always to σ, which JavaScript does not. */

@@ -54,7 +54,9 @@ async function withMember(
     return Readable.from([fileOf(first, served, delay)]);
   };
   const file = { source: 'db-0', before: purged, added, first: begun, begun, last: now, read };
-  const logs = [{ name: 'db-0', executed: upTo(last), purged, files: () => Readable.from([file]) }];
+  const logs = [
+    { name: 'db-0', executed: upTo(last), purged, rows: async () => [], files: () => Readable.from([file]) },
+  ];
   const members = { logs, known: upTo(known), isCurrent: true, isForked: false };
   const bucket = await surveyBucket(store.job, note);
   return new Search(queryOf({}), { members, bucket, now, note, signal: store.job.signal }).run();

@@ -143,4 +143,34 @@ test("a search with kubectl mysql history finds transactions both in the members
       assert.ok(found.transactions.every(({ isAmbiguous, isAbandoned }) => isAmbiguous && !isAbandoned));
     },
   );
+
+  await t.test(
+    'a history search for a table finds the delete that has cascaded into it from another database',
+    async () => {
+      await primary.sql(
+        'CREATE DATABASE crm',
+        'CREATE TABLE crm.users (id INT PRIMARY KEY)',
+        'CREATE TABLE app.orders (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES crm.users (id) ON DELETE CASCADE)',
+        'CREATE TABLE app.items (id INT PRIMARY KEY, o INT, FOREIGN KEY (o) REFERENCES app.orders (id) ON DELETE SET NULL)',
+        'INSERT INTO crm.users VALUES (1)',
+        'DELETE FROM crm.users',
+      );
+      const found = await search({ database: 'app', tables: ['items'], kinds: ['update'] }, [primary], false);
+      assert.equal(tablesIn(found), 'users');
+      assert.match(found.notes?.join() ?? '', /deletes of app\.orders, deletes of crm\.users$/);
+    },
+  );
+
+  await t.test(
+    'a history search that finds nothing says which of its tables or database do not exist',
+    async () => {
+      const unknownIn = async (query: Partial<HistoryQuery>) =>
+        (await search(query, [primary], false)).notes?.map((note) => note.replace(/ exists now.*/, ''));
+      assert.deepEqual(await unknownIn({ database: 'APP', tables: ['Items', 'users', "it's"] }), [
+        'no table APP.users',
+        "no table APP.`it's`",
+      ]);
+      assert.deepEqual(await unknownIn({ database: 'ap', tables: ['items'] }), ['no database ap']);
+    },
+  );
 });
