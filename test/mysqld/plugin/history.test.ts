@@ -12,7 +12,7 @@ import { noSite, Site } from '../support/site.ts';
 
 const TABLE = "shop.`Jo's #1 商`";
 
-test('the command that kubectl mysql history prints restores deleted rows into a copy, and leaves the live table alone', {
+test('the restore command that kubectl mysql history prints restores deleted rows into a copy, and leaves the live table alone', {
   skip: noSite,
 }, async () => {
   process.env.ARCHIVE_EVERY = '1';
@@ -41,11 +41,12 @@ test('the command that kubectl mysql history prints restores deleted rows into a
     site.plugin('history', 'db', '--since=1h', '--database=shop', '--kind=delete'),
   );
   assert.match(said, /^TIME .*\n.* delete shop\.Jo's #1 商\n\nSearched /);
+  assert.match(said, /^ {2}kubectl mysql undo db [-\da-f]{36}:\d+/m);
   assert.doesNotMatch(said, /private/);
   assert.doesNotMatch(await site.kubectl(['get', 'jobs']), /history/);
 
   installPlugin(folder.path);
-  const commands = said.match(/^ {2}kubectl .*/gm) ?? assert.fail(said);
+  const commands = said.match(/^ {2}kubectl mysql restore .*/gm) ?? assert.fail(said);
   const env = { ...process.env, PATH: [folder.path, process.env.PATH].join(delimiter) };
   await promisify(execFile)('sh', ['-ec', commands.join('\n')], { cwd: folder.path, env, timeout: 240_000 });
   const ids = async (name: string) =>
