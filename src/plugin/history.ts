@@ -8,19 +8,20 @@ import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import type { History } from '../api/history.ts';
 import type { Live } from '../api/kubernetes-object.ts';
 import type { Mysql } from '../api/mysql.ts';
-import { backupName, LABEL } from '../api/object-names-labels-and-ports.ts';
+import { backupName } from '../api/object-names-labels-and-ports.ts';
 import { archiverStatusOn } from '../backup/status/archiver-status.ts';
 import { CommandError } from './client/kubectl.ts';
 import { readSource, type Source } from './client/read-source.ts';
 import { historyJob } from './history/build-job.ts';
 import { closeFinalGap } from './history/close-final-gap.ts';
-import { findInstallation } from './history/find-installation.ts';
 import { formatListing } from './history/format-listing.ts';
 import { parseQuery } from './history/parse-query.ts';
 import { printable } from './history/printable.ts';
 import { runJob } from './history/run-job.ts';
 import { suggestUndo } from './history/suggest-undo.ts';
 import { type Invocation, printResult, refuseExtraArguments, required } from './invocation.ts';
+import { findInstallation } from './job/find-installation.ts';
+import { listMembers } from './job/members.ts';
 
 export async function history({
   kubectl,
@@ -71,10 +72,7 @@ async function membersOf({ kubectl, mysql, manifest }: Source): Promise<readonly
     spec,
     status,
   } = mysql;
-  const pods = await kubectl.list<Live<Pod>>(
-    'pods',
-    `--selector=${LABEL.cluster}=${name},!${LABEL.doorbell}`,
-  );
+  const pods = await listMembers(kubectl, name);
   const isStopped = status?.sleep?.phase === 'Asleep' || (spec.size === 0 && pods.length === 0);
   if (!isStopped) return pods;
   if (spec.backup) return undefined;

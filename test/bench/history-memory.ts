@@ -15,7 +15,7 @@ import { storeFrom } from '../../src/backup/store/from-env.ts';
 import { HEADER, isTransaction, LENGTH_AT, MAGIC } from '../../src/mysql/binlog/event-format.ts';
 import { CHECKSUM_BYTES } from '../../src/mysql/binlog/event-splitter.ts';
 import { transactionIn } from '../../src/mysql/binlog/gtid-event.ts';
-import { NODE_OPTIONS } from '../../src/plugin/history/build-job.ts';
+import { NODE_OPTIONS } from '../../src/plugin/job/manifest.ts';
 import { bundles } from '../mysqld/support/bundles.ts';
 import { BackupBench } from '../support/backup-job.ts';
 import { archived, TIMELINE } from '../support/log-segment.ts';

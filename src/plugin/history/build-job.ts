@@ -5,20 +5,15 @@ import type { EnvVar, Pod, Volume } from 'kubernetes-types/core/v1.d.ts';
 import type { HistoryQuery } from '../../api/history.ts';
 import type { Live, Named } from '../../api/kubernetes-object.ts';
 import type { Mysql } from '../../api/mysql.ts';
-import { LABEL, podHost, podName, SQL_PORT } from '../../api/object-names-labels-and-ports.ts';
-import { NOT_BACKED_UP } from '../../api/velero-labels.ts';
 import { jobTemplate } from '../../controller/desired/job-template.ts';
 import { withTlsTrustMount } from '../../controller/desired/job-tls-trust.ts';
-import { withCommonMetadata } from '../../controller/desired/owner-references.ts';
 import { canPresentCertificate } from '../../mysql/member-from-pod.ts';
-import type { Installation } from './find-installation.ts';
+import type { Installation } from '../job/find-installation.ts';
+import { jsonForEnv, NODE_OPTIONS, pluginJob } from '../job/manifest.ts';
+import { addressesOf } from '../job/members.ts';
 
 export const CONTAINER = 'history';
-/** The deadline and the time to live remove the Job of a plugin that was killed. */
 export const DEADLINE_SECONDS = 3_600;
-const TTL_SECONDS = 300;
-/** The young generation is limited, because V8 would keep enlarging it during a long search. */
-export const NODE_OPTIONS = '--max-old-space-size=160 --max-semi-space-size=2';
 
 /** `members` are the pods of the Mysql, or undefined if only the bucket is to be read. */
 export function historyJob(
@@ -27,11 +22,10 @@ export function historyJob(
   { image, defaults, proxy = [] }: Installation,
   query: HistoryQuery,
 ): Named<Job> {
-  const { name, namespace } = mysql.metadata;
+  const { name } = mysql.metadata;
   const { store, encryptionSecret } = mysql.spec.backup ?? {};
   const env: EnvVar[] = [
-    // Escape dollar signs, because the kubelet would expand `$(NAME)` and `$$` in a table's name.
-    { name: 'HISTORY_QUERY', value: JSON.stringify(query).replaceAll('$', '\\u0024') },
+    { name: 'HISTORY_QUERY', value: jsonForEnv(query) },
     { name: 'DONORS', value: members ? addressesOf(mysql, members) : '' },
     { name: 'NODE_OPTIONS', value: NODE_OPTIONS },
     ...proxy,
@@ -45,33 +39,8 @@ export function historyJob(
   const canVerify = members?.every((pod) => canPresentCertificate(mysql, pod));
   const { template = {} } = (canVerify ? withTlsTrustMount(name, plain, 'containers') : plain).spec ?? {};
   if (!members && template.spec?.volumes) template.spec.volumes = template.spec.volumes.map(forBucketOnly);
-  // The Job itself lacks the labels by which the reconciler lists its own Jobs.
-  const labels = { [LABEL.jobOf]: name, [LABEL.job]: 'history', ...NOT_BACKED_UP };
-  return {
-    apiVersion: 'batch/v1',
-    kind: 'Job',
-    metadata: {
-      ...withCommonMetadata(mysql, { labels }),
-      namespace,
-      name: `${name}-history-${randomBytes(3).toString('hex')}`,
-    },
-    spec: {
-      template,
-      backoffLimit: 0,
-      activeDeadlineSeconds: DEADLINE_SECONDS,
-      ttlSecondsAfterFinished: TTL_SECONDS,
-    },
-  };
-}
-
-/**
- * Lists the members by their own DNS names. The headless Service also leads to the doorbell, so it would wake
- * a Mysql that has fallen asleep while the Job was starting.
- */
-function addressesOf({ metadata, spec }: Mysql, members: readonly Live<Pod>[]): string {
-  const wanted = Array.from({ length: spec.size }, (_, ordinal) => podName(metadata.name, ordinal));
-  const names = new Set([...wanted, ...members.map((pod) => pod.metadata.name)]);
-  return [...names].map((pod) => `${podHost(metadata, pod)}:${SQL_PORT}`).join();
+  const spec = { template, backoffLimit: 0, activeDeadlineSeconds: DEADLINE_SECONDS };
+  return pluginJob(mysql, 'history', `${name}-history-${randomBytes(3).toString('hex')}`, spec);
 }
 
 /** Lets the pod start without the ConfigMap and the members' passwords, which a deleted Mysql may lack. */

@@ -2,27 +2,18 @@
 import type { ContainerStateTerminated } from 'kubernetes-types/core/v1.d.ts';
 import type { History, HistoryLine } from '../../api/history.ts';
 import { CommandError } from '../client/kubectl.ts';
+import { describeExit, jsonLinesOf } from '../job/log-lines.ts';
 import { printable } from './printable.ts';
 
-/** Returns the JSON lines of the log, which also holds what Node.js has written to standard error. */
-const linesOf = (log: string): HistoryLine[] =>
-  log.split('\n').flatMap((line) => {
-    try {
-      return line.startsWith('{') ? [JSON.parse(line)] : [];
-    } catch {
-      return [];
-    }
-  });
-
 export const progressIn = (log: string): string | undefined =>
-  linesOf(log).findLast((line) => 'progress' in line)?.progress;
+  jsonLinesOf<HistoryLine>(log).findLast((line) => 'progress' in line)?.progress;
 
 /**
  * Returns the result of a finished search. Throws CommandError if the search has failed or if any line of the
  * result is missing, because a shorter list could hide the transaction that the user is looking for.
  */
 export function resultIn(log: string, { exitCode, reason }: ContainerStateTerminated): History {
-  const lines = linesOf(log);
+  const lines = jsonLinesOf<HistoryLine>(log);
   const failure = lines.find((line) => 'error' in line);
   if (failure) throw new CommandError(`the search failed: ${printable(failure.error)}`);
   if (/^unknown command "history"/m.test(log))
@@ -33,12 +24,7 @@ export function resultIn(log: string, { exitCode, reason }: ContainerStateTermin
     throw new CommandError(
       'the search ran out of memory. Lower --limit, or raise spec.jobPodTemplate.resources',
     );
-  if (exitCode !== 0) {
-    const tail = log.trim().split('\n').slice(-10).map(printable);
-    throw new CommandError(
-      [`the search ended with exit code ${exitCode}. Its log ends with:`, ...tail].join('\n'),
-    );
-  }
+  if (exitCode !== 0) throw new CommandError(describeExit('the search', exitCode, log));
   const transactions = lines.flatMap((line) => ('transaction' in line ? [line.transaction] : []));
   const end = lines.find((line) => 'end' in line)?.end;
   if (end?.count !== transactions.length)

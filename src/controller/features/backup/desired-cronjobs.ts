@@ -4,17 +4,15 @@
  * --from=cronjob/shop-backup` always works.
  */
 import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
-import type { Volume } from 'kubernetes-types/core/v1.d.ts';
 import type { Named } from '../../../api/kubernetes-object.ts';
-import { type Mysql, type MysqlSpec, scratchClassOf } from '../../../api/mysql.ts';
+import type { Mysql, MysqlSpec } from '../../../api/mysql.ts';
 import { backupName, verifyName } from '../../../api/object-names-labels-and-ports.ts';
-import { NOT_BACKED_UP } from '../../../api/velero-labels.ts';
+import { scratchSize, scratchVolume } from '../../desired/job-scratch-volume.ts';
 import type { JobKind, Step } from '../../desired/job-step-types.ts';
 import { jobTemplate } from '../../desired/job-template.ts';
 import { withTlsTrustMount } from '../../desired/job-tls-trust.ts';
 import type { PodDefaults } from '../../desired/operator-settings-types.ts';
-import { ownedMetadata, withCommonMetadata } from '../../desired/owner-references.ts';
-import { withinSpec } from '../../desired/volume-size.ts';
+import { ownedMetadata } from '../../desired/owner-references.ts';
 
 type Backup = NonNullable<MysqlSpec['backup']>;
 
@@ -101,7 +99,7 @@ function cronJob(
   { kind, name, image, defaults, schedule, verifiesMembers, steps }: CronJobOptions,
 ): Named<CronJob> {
   const { store, encryptionSecret } = backup;
-  const data = scratch(mysql, backup);
+  const data = scratchVolume(mysql, scratchSize(mysql, backup));
   const job = jobTemplate({ mysql, kind, image, steps, data, store, encryptionSecret, defaults }, 1);
   return {
     apiVersion: 'batch/v1',
@@ -119,27 +117,6 @@ function cronJob(
       // Keep only one failed Job, because each retained pod also retains its scratch volume.
       failedJobsHistoryLimit: 1,
       jobTemplate: verifiesMembers ? withTlsTrustMount(mysql.metadata.name, job) : job,
-    },
-  };
-}
-
-/** Builds the ephemeral scratch volume that is created and deleted with a Job's pod. */
-function scratch(mysql: Mysql, { storage }: Backup): Volume {
-  const { spec, status } = mysql;
-  const storageClassName = scratchClassOf(spec);
-  return {
-    name: 'data',
-    ephemeral: {
-      volumeClaimTemplate: {
-        metadata: withCommonMetadata(mysql, { labels: NOT_BACKED_UP }),
-        spec: {
-          accessModes: ['ReadWriteOnce'],
-          ...(storageClassName ? { storageClassName } : {}),
-          resources: {
-            requests: { storage: `${storage?.size ?? withinSpec(mysql, status?.storage?.size)}` },
-          },
-        },
-      },
     },
   };
 }

@@ -1,6 +1,6 @@
 /**
- * Finds the operator's image and its settings for pods, which the search Job needs. The Mysql's own objects
- * are tried first, because few users may read the operator's namespace.
+ * Finds the operator's image and its settings for pods, which the plugin's Jobs need. The Mysql's own
+ * objects are tried first, because few users may read the operator's namespace.
  */
 import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
 import type { EnvVar, Pod, PodSpec } from 'kubernetes-types/core/v1.d.ts';
@@ -33,7 +33,7 @@ export async function findInstallation(
   if (image) return { ...found, image };
   if (found) return found;
   throw new CommandError(
-    `the search runs in the operator's image, whose name could not be read in the namespace ${OPERATOR_NAMESPACE}. Ask your administrator for it, and pass it with --image`,
+    `the Job runs in the operator's image, whose name could not be read in the namespace ${OPERATOR_NAMESPACE}. Ask your administrator for it, and pass it with --image`,
   );
 }
 
