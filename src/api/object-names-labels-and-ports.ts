@@ -72,7 +72,7 @@ export const LABEL = {
    * Services select by it.
    */
   jobOf: 'mysql.example.com/job-of',
-  /** On the pods of Jobs: the kind of Job, which is `backup`, `verify`, `restore` or `history`. */
+  /** On the pods of Jobs: the kind of Job, which is `backup`, `verify`, `restore`, `history` or `undo`. */
   job: 'mysql.example.com/job',
   /**
    * `true` on the doorbell pod, the proxy that holds connections while a sleeping Mysql wakes. This label
@@ -85,6 +85,13 @@ export const LABEL = {
   instance: 'app.kubernetes.io/instance',
   managedBy: 'app.kubernetes.io/managed-by',
 } as const;
+
+/**
+ * True for the pods of `kubectl mysql history` and `undo`, which the reconciler leaves to the plugin. They
+ * have the labels of its own Jobs' pods only for the NetworkPolicies.
+ */
+export const isOfPluginJob = (labels: Readonly<Record<string, string>> = {}): boolean =>
+  labels[LABEL.job] === 'history' || labels[LABEL.job] === 'undo';
 
 export const ANNOTATION = {
   /**

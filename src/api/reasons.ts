@@ -175,6 +175,7 @@ export const EVENTS = {
   RebuildRequestRemoved:
     'the annotation `rebuild` is removed, as its member has been cloned or needs no clone',
   Restored: 'a restore is complete; the message names the recovery point',
+  Undone: '`kubectl mysql undo` has reverted transactions; the message has their GTIDs and its own',
   PromotionHeld: 'a follower differs from its source, or a part of it could not be compared',
   Promoted: 'a follower has been promoted and no longer replicates from its source',
   RestoreNotCompared: 'a verification could not compare the restore with the live data; the message says why',

@@ -4,6 +4,9 @@
  */
 import { createHash } from 'node:crypto';
 
+/** The first version of MySQL with all the statements that an undo sends. */
+export const OLDEST_UNDO_VERSION = '8.0.23';
+
 export interface UndoTable {
   readonly database: string;
   readonly table: string;

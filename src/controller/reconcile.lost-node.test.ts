@@ -23,13 +23,13 @@ const withoutEvents = { events: async () => [] } as unknown as Cluster;
 const PAST_DEADLINE = [{ type: 'FailureTarget', status: 'True' }];
 
 /** Returns a Job's deleted pod that still runs `seconds` after the end of its grace period. */
-function lostPod(job: Exclude<JobKind, 'history'>, seconds: number) {
+function lostPod(job: Exclude<JobKind, 'history' | 'undo'>, seconds: number) {
   const { metadata } = aRun({ job, ended: 1, owner: 'job' });
   return { metadata: { ...metadata, deletionTimestamp: secondsAgo(seconds) }, status: { phase: 'Running' } };
 }
 
 async function outcome(
-  kind: Exclude<JobKind, 'history'>,
+  kind: Exclude<JobKind, 'history' | 'undo'>,
   seconds: number,
   conditions: typeof PAST_DEADLINE = [],
   spec: Partial<MysqlSpec> = {},

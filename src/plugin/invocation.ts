@@ -19,7 +19,7 @@ export interface Invocation {
   readonly hasEventsOff: boolean;
   /** The file with the manifest of a deleted Mysql (-f). */
   readonly manifest: string | undefined;
-  /** The operator's image, for the Job of `history` (--image). */
+  /** The operator's image, for the Jobs of `history` and `undo` (--image). */
   readonly image: string | undefined;
   readonly filters: HistoryFlags;
   readonly database: string | undefined;
@@ -27,6 +27,18 @@ export interface Invocation {
   readonly splitsTransactions: boolean;
   readonly tables: readonly string[];
   readonly promotion: PromoteOptions;
+  readonly undo: UndoFlags;
+}
+
+export interface UndoFlags {
+  /** The tables to leave as they are, as DATABASE.TABLE (--exclude). */
+  readonly excluded: readonly string[];
+  /** True if the plan is confirmed in advance (--yes). */
+  readonly isConfirmed: boolean;
+  readonly isDryRun: boolean;
+  readonly skipsConflicts: boolean;
+  /** The file for the conflicting rows, or `-` for standard output (--conflicts). */
+  readonly conflicts: string | undefined;
 }
 
 export const printResult = (text: string): number => {

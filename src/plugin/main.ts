@@ -22,7 +22,7 @@ Options:
   --before GTID          with restore, instead of --at: stop just before this transaction
   --events-off           with restore: run no scheduled events in the new Mysql, so that its data stay as restored
   -f, --filename FILE    with history and restore: the manifest of NAME, if that Mysql is deleted
-  -o json                with status, backups, history, checksum and check NAME: print JSON
+  -o json                with status, backups, history, undo, checksum and check NAME: print JSON
   --version              print the version of this plugin
   --help                 this text
 
@@ -36,6 +36,15 @@ Options of history:
   --kind KIND            only insert, update, delete or ddl; can be repeated
   --min-size SIZE        only transactions that take this much of the log, such as 500k or 1Mi
   --limit N              list at most N transactions (50; up to 10000)
+  --image IMAGE          the operator's image, if the plugin cannot find it
+
+Options of undo, which exits with 3 if a dry run finds conflicts, or if they stop it:
+  --exclude DB.TABLE     leave this table as it is; can be repeated
+  --dry-run              only show the plan
+  --yes                  carry out the plan without asking
+  --skip-conflicts       revert the other rows and columns, instead of stopping at conflicts
+  --conflicts FILE       write the keys and old values of conflicting rows as JSON lines; - is standard output
+  --split-transactions   commit in parts if the rows do not fit one transaction of the group
   --image IMAGE          the operator's image, if the plugin cannot find it
 
 The plugin runs kubectl with your credentials. Each verb needs these RBAC permissions:
@@ -54,9 +63,14 @@ const FLAG_OWNERS = [
   ['kind', 'history'],
   ['min-size', 'history'],
   ['limit', 'history'],
-  ['image', 'history'],
+  ['image', 'history', 'undo'],
+  ['exclude', 'undo'],
+  ['yes', 'undo'],
+  ['dry-run', 'undo'],
+  ['skip-conflicts', 'undo'],
+  ['conflicts', 'undo'],
   ['keep-definers', 'import'],
-  ['split-transactions', 'import'],
+  ['split-transactions', 'import', 'undo'],
   ['accept', 'promote'],
   ['writers-stopped', 'promote'],
 ] as const;
@@ -104,6 +118,13 @@ async function main(args: readonly string[]): Promise<number> {
     splitsTransactions: values['split-transactions'] ?? false,
     tables: values.table ?? [],
     promotion: { accept: values.accept, writersStopped: values['writers-stopped'] },
+    undo: {
+      excluded: values.exclude ?? [],
+      isConfirmed: values.yes === true,
+      isDryRun: values['dry-run'] === true,
+      skipsConflicts: values['skip-conflicts'] === true,
+      conflicts: values.conflicts,
+    },
   });
 }
 
@@ -135,6 +156,11 @@ function parse(args: readonly string[]) {
         table: { type: 'string', multiple: true },
         'keep-definers': { type: 'boolean' },
         'split-transactions': { type: 'boolean' },
+        exclude: { type: 'string', multiple: true },
+        yes: { type: 'boolean' },
+        'dry-run': { type: 'boolean' },
+        'skip-conflicts': { type: 'boolean' },
+        conflicts: { type: 'string' },
         accept: { type: 'string' },
         'writers-stopped': { type: 'string' },
         version: { type: 'boolean' },

@@ -29,6 +29,7 @@ import { databaseSummary } from './status-databases.ts';
 import { readPoolerUsage } from './status-pooler.ts';
 import { suggestNextCommand } from './suggest-next-command.ts';
 import { archive, collectSupportReport } from './support-report.ts';
+import { undo } from './undo.ts';
 import { ensureAwake } from './wake.ts';
 
 export interface Subcommand {
@@ -299,6 +300,13 @@ export const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
     needs:
       'get mysqls, cronjobs, pods and pods/log; list pods and events; create and delete jobs. With -f and without --image, in mysql-operator: get ksvc or deployments',
     run: history,
+  },
+  undo: {
+    usage: 'undo NAME GTID... [--dry-run]',
+    does: 'reverts what these transactions changed, and keeps later writes; shows a plan, and asks first',
+    needs:
+      'get mysqls, cronjobs, pods and pods/log; list pods and events; create and delete jobs; create pods/exec; to wake one, patch mysqls; to record an Event, create events',
+    run: undo,
   },
   restore: {
     usage: 'restore NAME NEW-NAME [--at TIME]',

@@ -1,6 +1,6 @@
 /**
- * Makes `kubectl mysql restore` wait for the binary log archive. Transactions reach the bucket about a minute
- * after their commit, and a restore that started sooner would silently lack them.
+ * Makes `kubectl mysql restore` and `undo` wait for the binary log archive. Transactions reach the bucket
+ * about a minute after their commit, and a restore that started sooner would silently lack them.
  */
 import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
 import type { Live } from '../api/kubernetes-object.ts';
@@ -53,11 +53,16 @@ export async function waitForArchive(kubectl: Kubectl, source: Mysql, at: string
 }
 
 /**
- * Waits until the transaction `gtid` is archived, because a restore fails unless it finds that transaction in
- * the bucket. Throws CommandError if it does not arrive. If nothing is being archived, this returns at once,
- * and leaves the check to the restore Job.
+ * Waits until the transaction or the set `gtid` is archived, because a restore or an undo fails unless it
+ * finds that in the bucket. Throws CommandError if it does not arrive. If nothing is being archived, this
+ * returns at once, and leaves the check to the Job.
  */
-export async function waitForTransaction(kubectl: Kubectl, source: Mysql, gtid: string): Promise<void> {
+export async function waitForTransaction(
+  kubectl: Kubectl,
+  source: Mysql,
+  gtid: string,
+  work: 'restore' | 'undo' = 'restore',
+): Promise<void> {
   if (!isArchived(source) || !source.status?.nodes?.length) return;
   const { name } = source.metadata;
   const end = Date.now() + MAX_ARCHIVE_DELAY_MS;
@@ -72,7 +77,7 @@ export async function waitForTransaction(kubectl: Kubectl, source: Mysql, gtid: 
       const advice = failed
         ? `Archiving fails: ${failed.message}`
         : `Check the GTID, and whether the archive is behind: ${kubectl.typed(`kubectl mysql backups ${name}`)}`;
-      throw new CommandError(`${gtid} has not reached the bucket, so no restore was started. ${advice}`);
+      throw new CommandError(`${gtid} has not reached the bucket, so no ${work} was started. ${advice}`);
     },
   });
 }

@@ -111,6 +111,7 @@ export const TESTS_BY_PATH: Readonly<Record<string, readonly string[]>> = {
   'src/mysql/tenants': [...SIMULATION, 'test/mysqld/accounts'],
   'src/plugin': [
     'test/integration/plugin-history.test.ts',
+    'test/integration/plugin-undo.test.ts',
     'test/integration/plugin.test.ts',
     'test/integration/commands.test.ts',
     'test/mysqld/plugin',

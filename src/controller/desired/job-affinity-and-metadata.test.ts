@@ -14,7 +14,7 @@ const backup = { store: { bucket: 'backups' } };
 const REQUIRED = 'requiredDuringSchedulingIgnoredDuringExecution';
 const term = (matchLabels: object) => ({ topologyKey: 'zone', labelSelector: { matchLabels } });
 
-function podsOf(spec: Partial<MysqlSpec>): Record<Exclude<JobKind, 'history'>, PodTemplateSpec> {
+function podsOf(spec: Partial<MysqlSpec>): Record<Exclude<JobKind, 'history' | 'undo'>, PodTemplateSpec> {
   const { mysql } = aCluster(spec).observed();
   return {
     backup: backupJob(mysql, backup, 'operator:1').spec?.jobTemplate.spec?.template ?? {},

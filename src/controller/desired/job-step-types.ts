@@ -1,7 +1,7 @@
 /** Defines the kinds of Jobs and their steps. */
 import type { EnvVar } from 'kubernetes-types/core/v1.d.ts';
 
-export type JobKind = 'backup' | 'verify' | 'restore' | 'history';
+export type JobKind = 'backup' | 'verify' | 'restore' | 'history' | 'undo';
 
 /** The name of the MySQL container that runs beside a step with `withServer`. */
 export const JOB_SERVER_CONTAINER = 'server';

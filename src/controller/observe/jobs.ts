@@ -2,7 +2,13 @@
 import type { CronJob, Job } from 'kubernetes-types/batch/v1.d.ts';
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
-import { FIELD_MANAGER, jobSelector, LABEL, restoreName } from '../../api/object-names-labels-and-ports.ts';
+import {
+  FIELD_MANAGER,
+  isOfPluginJob,
+  jobSelector,
+  LABEL,
+  restoreName,
+} from '../../api/object-names-labels-and-ports.ts';
 import { isFromVelero } from '../../api/velero-labels.ts';
 import type { Cluster, Live } from '../../kubernetes/client-interface.ts';
 import { backupDueNow, type DueBackup } from '../features/backup/desired-automatic-backup-triggers.ts';
@@ -66,8 +72,7 @@ export async function readJobs(
     mysql.spec.backup ? cluster.list('Job', namespace, ours, signal) : [],
     ownImage?.(signal),
   ]);
-  // The pods of `kubectl mysql history` belong to the plugin. They have these labels for the NetworkPolicies.
-  const pods = labelled.filter(({ metadata }) => metadata.labels?.[LABEL.job] !== 'history');
+  const pods = labelled.filter(({ metadata }) => !isOfPluginJob(metadata.labels));
   const downloader = pods
     .filter(({ metadata }) => metadata.labels?.[LABEL.job] === 'restore')
     .flatMap((pod) => downloadingPodAddress(pod) ?? [])[0];

@@ -9,7 +9,13 @@ import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { agentImageOn } from '../../api/agent-image-annotations.ts';
 import { controllerOf, type Live } from '../../api/kubernetes-object.ts';
-import { LABEL, parsePodName, refKey, refOf } from '../../api/object-names-labels-and-ports.ts';
+import {
+  isOfPluginJob,
+  LABEL,
+  parsePodName,
+  refKey,
+  refOf,
+} from '../../api/object-names-labels-and-ports.ts';
 import { isReady } from '../../api/pod-readiness.ts';
 import { finishedAtMs, terminationDeadlineMs } from '../../api/pod-termination-times.ts';
 import { millisOf } from '../../api/timestamp.ts';
@@ -79,8 +85,8 @@ export class WorkloadSummaries {
     if (jobOf) {
       // Skip restore pods, whose outcome is recorded on the volume and not in the status.
       if (metadata.labels?.[LABEL.job] === 'restore') return;
-      // The status does not record the pods of `kubectl mysql history` either.
-      if (metadata.labels?.[LABEL.job] === 'history') return;
+      // The status does not record the pods of the plugin's Jobs either.
+      if (isOfPluginJob(metadata.labels)) return;
       const summary = this.#summary(refKey({ namespace: metadata.namespace, name: jobOf }));
       summary.runEndedAt = Math.max(summary.runEndedAt, finishedAtMs(pod));
       const due = terminationDeadlineMs(pod);

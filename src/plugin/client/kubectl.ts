@@ -21,6 +21,11 @@ export class Missing extends CommandError {
   override readonly name = 'Missing';
 }
 
+/** The API server has refused to create an object, because its name is taken. */
+export class AlreadyExists extends CommandError {
+  override readonly name = 'AlreadyExists';
+}
+
 /**
  * True if a list request failed because the resource type is not installed. kubectl reports that as NotFound
  * while its discovery cache still has the type.
@@ -41,7 +46,7 @@ export interface KubectlTarget {
   readonly kubeconfig?: string | undefined;
 }
 
-/** A process that runs in a member's mysqld container through `kubectl exec`. */
+/** A process that runs in a container through `kubectl exec`. */
 export interface PodProcess {
   readonly stdin: Writable;
   readonly stdout: Readable;
@@ -154,10 +159,10 @@ export class Kubectl {
   }
 
   /**
-   * Starts a command in the pod's mysqld container. There is no timeout, because a statement may take hours.
+   * Starts a command in a container of the pod. There is no timeout, because a statement may take hours.
    */
-  exec(pod: string, command: readonly string[]): PodProcess {
-    const child = spawn('kubectl', [...this.#options, 'exec', '-i', pod, '-c', 'mysqld', '--', ...command]);
+  exec(pod: string, command: readonly string[], container = 'mysqld'): PodProcess {
+    const child = spawn('kubectl', [...this.#options, 'exec', '-i', pod, '-c', container, '--', ...command]);
     const { stdin, stdout, stderr } = child;
     let errorOutput = '';
     stderr.setEncoding('utf8').on('data', (text: string) => {
@@ -228,5 +233,6 @@ function parseKubectlError(errorOutput: string): CommandError {
     return new Forbidden(`you may not ${(right ?? errorOutput).replaceAll('"', '')}`);
   const why =
     errorOutput.replace(/^(error|Error from server \(\w+\)): /, '') || 'kubectl failed and did not say why';
+  if (/\(AlreadyExists\)/.test(errorOutput)) return new AlreadyExists(why);
   return /\(NotFound\)/.test(errorOutput) ? new Missing(why) : new CommandError(why);
 }

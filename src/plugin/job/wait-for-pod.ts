@@ -48,12 +48,16 @@ export function waitForStart(
     read: async () => {
       const pods = await podsOf(kubectl, job.name);
       const pod = await choose(pods.filter((one) => controllerOf(one)?.uid === job.uid));
-      return { pod, warning: hasStarted(pod) ? {} : await lastWarning(kubectl, pod?.metadata.uid ?? job.uid) };
+      return {
+        pod,
+        warning: hasStarted(pod) ? {} : await lastWarning(kubectl, pod?.metadata.uid ?? job.uid),
+      };
     },
     isDone: ({ pod, warning: { reason = '', message = '' } }) => {
       if (pod) return hasStarted(pod) ? pod : assertCanStart(pod, subject);
       // A quota or an admission policy rejects the pod, which only an Event of the Job tells.
-      if (/forbidden|denied/.test(message)) throw new CommandError(`${subject} cannot be created: ${message}`);
+      if (/forbidden|denied/.test(message))
+        throw new CommandError(`${subject} cannot be created: ${message}`);
       if (JOB_HAS_FAILED.test(reason))
         throw new CommandError(`${subject} was deleted, and is not replaced: ${message}`);
       return undefined;

@@ -97,6 +97,10 @@ export const STEPS: Readonly<Record<string, Step>> = {
     durationMs: 100,
     run: () => Promise.reject(new Permanent('simulated servers have no binary log to search: use real ones')),
   },
+  undo: {
+    durationMs: 100,
+    run: () => Promise.reject(new Permanent('simulated servers have no rows to revert: use real ones')),
+  },
   check: { durationMs: 1_000, timeout: 600_000, run: check },
   clone: { durationMs: 6_000, timeout: 60_000, run: clone },
   upload: { durationMs: 6_000, run: upload },

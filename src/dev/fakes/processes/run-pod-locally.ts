@@ -112,8 +112,8 @@ export class PodProcesses implements RunningContainers {
   readonly #sidecars = new Map<string, Sidecar>();
   readonly #prepared = Promise.withResolvers<void>();
   /**
-   * The local `host:port` that forwards to the primary's Service. It is set only in the pods that proxy
-   * client connections: doorbells and poolers.
+   * The local `host:port` that forwards to the primary's Service. It is set only in the pods that must
+   * follow that Service through a failover or a sleep: those of doorbells, poolers and undos.
    */
   #primary: string | undefined;
   /** The processes that `kubectl exec` is running in this pod. */
@@ -374,7 +374,8 @@ export class PodProcesses implements RunningContainers {
   async #prepare(containers: readonly JsonObject[]): Promise<void> {
     const { folder, address, book, isFree, environments, reach } = this.#options;
     await isFree;
-    const [service, namespace] = (environments.doorbell ?? environments.pooler)?.PRIMARY?.split('.') ?? [];
+    const { doorbell, pooler, undo } = environments;
+    const [service, namespace] = (doorbell ?? pooler ?? undo)?.PRIMARY?.split('.') ?? [];
     if (service && namespace && reach) this.#primary = `${LOOPBACK_HOST}:${await reach(namespace, service)}`;
     if (!this.#container) await book.assign(address);
     for (const name of ['run', 'tmp']) await mkdir(join(folder, name), { recursive: true });

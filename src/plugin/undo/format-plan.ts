@@ -1,0 +1,66 @@
+/** Formats the plan and the result of an undo. Every line is safe for a terminal. */
+import { CONFLICTS, type TableCounts, type UndoPlan, type UndoResult } from '../../api/undo.ts';
+import { formatBytes } from '../client/progress.ts';
+import { table } from '../client/terminal-format.ts';
+import { printable } from '../history/printable.ts';
+
+const reasonsOf = ({ conflicts }: TableCounts): [string, number][] =>
+  Object.entries(conflicts).filter(([, rows]) => rows > 0);
+
+export const countConflicts = ({ tables }: UndoResult): number =>
+  tables.flatMap(reasonsOf).reduce((sum, [, rows]) => sum + rows, 0);
+
+export function formatPlan(plan: UndoPlan): string[] {
+  const { committed, hasWork, split } = plan;
+  return paragraphs([
+    ...countsOf(plan, ['PUT BACK', 'REMOVE', 'CHANGE', 'CONFLICTS']),
+    listed('The undo creates again:', plan.objects),
+    listed('It does not run these statements, and leaves them to you:', plan.statements),
+    [
+      ...plan.notes,
+      ...(committed && hasWork ? [`An earlier run has applied a part of this undo, as ${committed}.`] : []),
+      ...(split
+        ? [
+            `The rows take about ${formatBytes(split.bytes)}, and the group accepts ${formatBytes(split.limit)} in one transaction. They can only be committed in parts, and clients then see a partly undone state.`,
+          ]
+        : []),
+    ],
+  ]);
+}
+
+export const formatResult = (result: UndoResult): string[] =>
+  paragraphs([
+    ...countsOf(result, ['PUT BACK', 'REMOVED', 'CHANGED', 'SKIPPED']),
+    listed('Created again:', result.objects),
+    listed('These statements are left for you to run:', result.statements),
+    result.notes,
+  ]);
+
+/** Returns the table of counts, and the meanings of the reasons in its last column. */
+function countsOf({ tables }: UndoResult, headings: readonly string[]): string[][] {
+  if (tables.length === 0) return [];
+  const rows = tables.map((one) => [
+    // Escape the name first, because that changes its width.
+    printable(`${one.database}.${one.table}`),
+    ...[one.putBack, one.remove, one.change].map(String),
+    reasonsOf(one)
+      .map(([reason, count]) => `${count} ${reason}`)
+      .join(', ') || '0',
+  ]);
+  const reasons = new Set(tables.flatMap(reasonsOf).map(([reason]) => reason));
+  const meanings = Object.entries(CONFLICTS).filter(([reason]) => reasons.has(reason));
+  return [
+    table([['TABLE', ...headings], ...rows]).split('\n'),
+    listed(
+      'The reasons why a row cannot be reverted:',
+      meanings.map(([reason, meaning]) => `${reason}: ${meaning}`),
+    ),
+  ];
+}
+
+const listed = (heading: string, items: readonly string[]): string[] =>
+  items.length > 0 ? [heading, ...items.map((item) => `  ${item}`)] : [];
+
+/** Ends each paragraph that has lines with an empty one. */
+const paragraphs = (all: readonly (readonly string[])[]): string[] =>
+  all.flatMap((lines) => (lines.length > 0 ? [...lines.map(printable), ''] : []));
