@@ -18,7 +18,7 @@ import { exampleImage } from './tutorial/image.ts';
 import { shellIn } from './tutorial/shell.ts';
 
 e2eTest(
-  'tutorial: following the tutorial, the Mysql of the example application sleeps, fails over and is restored, and the application stores each note exactly once',
+  'tutorial: following the tutorial, the Mysql of the example application sleeps, fails over and has a mistake undone, and the application stores each note exactly once',
   async (at) => {
     using folder = temporaryFolder();
     const image = `dev.local/notes:${at.namespace}`;
@@ -43,7 +43,8 @@ e2eTest(
       const printed = await type(fit(command));
       if (output) assert.equal(printed, output, `${command} printed ${printed}`);
     }
-    assert.doesNotMatch(await at.kubectl('get', 'pvc,secret'), /shop-restored/);
+    const leftovers = () => at.kubectl('get', 'job,pod,pvc', '-o', 'name');
+    await pollCluster('the undo has left nothing', 120, async () => !/shop-undo/.test(await leftovers()));
     await writeThroughFaults(at);
     await at.kubectl('delete', 'ksvc,mysqldatabase', 'notes');
   },
