@@ -91,14 +91,21 @@ export class CounterKeeper {
     if (hasLocked) await session.send('UNLOCK TABLES', statement);
   }
 
-  /** Raises the counters that are still too low. The dump's session must have released its locks. */
+  /**
+   * Raises the counters that are still too low, and deletes the saved ones of the tables that exist. The
+   * dump's session must have released its locks.
+   */
   async restore(): Promise<void> {
+    const restored: KeptCounter[] = [];
     for (const kept of this.#kept.values()) {
       const next = await this.#store.read(kept);
-      if (next === undefined || next >= kept.next) continue;
+      if (next === undefined) continue;
+      restored.push(kept);
+      if (next >= kept.next) continue;
       await this.#store.raise(kept);
       this.#raised.add(kept);
     }
+    await this.#store.forget(restored);
   }
 
   /** Ends a complete import: restores the counters, reports them, and deletes the saved ones. */

@@ -4,7 +4,7 @@
  */
 
 import { OWNERS_SCHEMA } from '../../../api/operator-account-names.ts';
-import { lockTimeoutFor } from '../../../mysql/sql/lock-timeouts.ts';
+import { lockTimeoutFor, SHORT_LOCK_TIMEOUT } from '../../../mysql/sql/lock-timeouts.ts';
 import { quoteBytes, quoteName, quoteText } from '../../../mysql/sql/quote.ts';
 import type { SqlSession } from '../../client/sql-session.ts';
 import type { TableName } from '../parse/dropped-tables.ts';
@@ -81,9 +81,13 @@ export class StoredCounters {
   /** Saves counters. `prepare` must have been called. */
   async save(counters: readonly SavedCounter[]): Promise<void> {
     if (counters.length === 0) return;
+    // Do not wait here: the dump holds a table lock, and a global read lock between the two would stall all
+    // writes in a deadlock that MySQL cannot see.
+    await this.#session.rows(`SET ${SHORT_LOCK_TIMEOUT}`);
     await this.#session.rows(
       `REPLACE INTO ${SAVED} VALUES ${counters.map((one) => `(${savedKey(one)}, ${one.next})`)}`,
     );
+    await this.#session.rows(`SET ${lockTimeoutFor('importTables')}`);
   }
 
   async forget(names: readonly TableName[]): Promise<void> {
