@@ -25,6 +25,8 @@ import { storeFrom } from '../../src/backup/store/from-env.ts';
 import { Retryable } from '../../src/errors.ts';
 import { InvalidConfig } from '../../src/runtime/config.ts';
 import { run } from '../../src/runtime/run-main.ts';
+import { runUndo } from '../../src/undo/command.ts';
+import { answerUndo, printConflicts } from '../../src/undo/exchange-files.ts';
 
 const HELP = `backup COMMAND
 
@@ -36,6 +38,10 @@ Commands:
   compare                replays the download with adopt.sh, and compares the result with those checksums
   full-text              writes the statements with which adopt.sh rebuilds the full-text indexes of a restore
   history                prints the transactions in the binary log that match HISTORY_QUERY, as lines of JSON
+  undo                   restores the data before the transactions of UNDO_REQUEST, prints a plan to revert them,
+                         and carries it out once it is answered
+  undo-answer JSON       answers the plan of the undo that runs in this container
+  undo-conflicts         prints the conflicts of that undo, as lines of JSON
   --help                 this text
 
 Environment:
@@ -87,6 +93,17 @@ async function history(): Promise<void> {
   process.stdout.write('', () => process.exit(code));
 }
 
+/** Runs `undo`. A signal can end it at any moment, because the primary rolls an open transaction back. */
+async function undo(): Promise<void> {
+  const env = { ...readHttpProxySettings(), ...process.env };
+  const end = (code: number): void => {
+    emptyScratch(env, code, () => undefined);
+    process.stdout.write('', () => process.exit(code));
+  };
+  for (const signal of ['SIGTERM', 'SIGINT'] as const) process.once(signal, () => end(1));
+  end(await runUndo(env, (line) => console.log(JSON.stringify(line))));
+}
+
 async function main(): Promise<void> {
   const [name = '', ...others] = process.argv.slice(2);
   if (name === '--help') {
@@ -94,6 +111,9 @@ async function main(): Promise<void> {
     return;
   }
   if (name === 'history' && others.length === 0) return history();
+  if (name === 'undo-answer' && others.length === 1) return answerUndo(process.env, String(others[0]));
+  if (name === 'undo-conflicts' && others.length === 0) return printConflicts(process.env, process.stdout);
+  if (name === 'undo' && others.length === 0) return undo();
   const command = COMMANDS[name];
   if (!command || others.length > 0) {
     throw new InvalidConfig(`unknown command "${process.argv.slice(2).join(' ')}" (--help lists them)`);

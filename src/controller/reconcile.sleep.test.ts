@@ -350,3 +350,23 @@ test('an idle Mysql falls asleep even though its Protected condition reports tha
   assert.equal(await rest(stage), 'Asleep');
   assert.deepEqual([condition(stage, 'Protected')?.reason, doubtOf(stage)], ['TablesLeftOut', undefined]);
 });
+
+test('an idle Mysql stays awake while an undo has a pod, whose logins do not count as a client', async () => {
+  await using stage = await aStage();
+  const apply = (object: object) => stage.cluster.applyYaml(JSON.stringify({ apiVersion: 'v1', ...object }));
+  apply({
+    kind: 'Secret',
+    metadata: { name: 's3' },
+    stringData: { AWS_ACCESS_KEY_ID: 'me', AWS_SECRET_ACCESS_KEY: 'secret' },
+  });
+  stage.apply({
+    sleep,
+    backup: { store: { bucket: 'backups', credentialsSecret: 's3' }, continuous: false },
+  });
+  await until(stage, () => condition(stage, 'Protected')?.status === 'True');
+  const metadata = { ...REF, name: 'undo', labels: { [LABEL.jobOf]: REF.name, [LABEL.job]: 'undo' } };
+  apply({ kind: 'Pod', metadata, spec: { containers: [{ name: 'undo', image: 'operator:1' }] } });
+  assert.deepEqual([await rest(stage), keptAwakeBy(stage)], ['Healthy', ['an undo is running']]);
+  deleteObject(stage.cluster, 'v1', 'Pod', metadata, 0);
+  assert.equal(await rest(stage), 'Asleep');
+});

@@ -5,7 +5,7 @@
 import type { Mysql } from '../api/mysql.ts';
 import type { UndoRequest } from '../api/undo.ts';
 import { CommandError } from './client/kubectl.ts';
-import { printable } from './history/printable.ts';
+import { printable } from './client/printable.ts';
 import { type Invocation, refuseExtraArguments, required } from './invocation.ts';
 import { findInstallation } from './job/find-installation.ts';
 import { withInterruption } from './job/interruption.ts';

@@ -38,6 +38,7 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
   'seed/copy': 'mysql',
   'seed/preflight': 'api mysql',
   seed: 'mysql private-server backup/store backup/repository backup/status backup/job seed/*',
+  undo: 'api mysql private-server seed/copy backup/store backup/job backup/full backup/restore backup/history',
 
   'controller/desired': 'api kubernetes mysql backup/status backup/repository',
   'controller/observe': 'api kubernetes mysql runtime controller/desired',
@@ -53,7 +54,7 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
 
   plugin: 'api kubernetes mysql backup/status controller/desired',
   '../functions':
-    'api kubernetes mysql runtime doorbell watcher pooler/* private-server seed/* agent/* backup/* controller/*',
+    'api kubernetes mysql runtime doorbell watcher pooler/* private-server seed/* undo agent/* backup/* controller/*',
 
   // The folders below are for development, and are never part of the operator's image.
   'dev/paths.ts': '',

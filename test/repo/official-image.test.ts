@@ -69,6 +69,8 @@ test("the kubectl plugin executes only programs that the official MySQL image ha
     // Skip `command`, the parameter of the plugin's method #start. The calls of that method are checked
     // instead.
     if (word === 'command') return [];
+    // The Job of an undo runs UNDO_PROGRAM in the operator's image, and not in a member's pod.
+    if (word === 'UNDO_PROGRAM') return [];
     return new RegExp(`const ${word}\\b.*= \\[\\s*'(.+?)'`).exec(source)?.[1] ?? word;
   });
   assert.ok(programs.includes('mysqldump'));

@@ -18,6 +18,8 @@ export interface BackupJobSettings {
   readonly place: string;
   /** The spec field that configures the store, for messages. */
   readonly storeField: string;
+  /** The spec field that sizes the Job's volume, for messages, if it is not the usual one. */
+  readonly sizeField?: string;
   /** The retention policy, such as 30d, or undefined to keep all backups. */
   readonly keep: string | undefined;
   /** The addresses at which to look for donors. One name may resolve to several members. */
@@ -138,6 +140,8 @@ export const settingsHelp = (): string =>
     ['ALLOW_MISSING_ROWS', 'fetch: "true" to replay a change whose rows the binary log lacks'],
     ['ADOPT', 'fetch: "verify" for backup verification'],
     ['HISTORY_QUERY', 'history: the filters and the limit, as JSON like {"limit":50}'],
+    ['UNDO_REQUEST', 'undo: the GTID set to revert and the excluded tables, as JSON'],
+    ['PRIMARY', 'undo: host:port of the Service that wakes the Mysql if none of DONORS answers'],
     ['PROGRESS_PORT', `fetch: port on which GET / reports progress (${PROGRESS_PORT})`],
     ['VOLUME', 'the volume that the containers share (/var/lib/mysql)'],
     ['MYSQL_EMPTY_SCRATCH', '"always" or "on-failure": remove the copy from VOLUME at the end (never)'],

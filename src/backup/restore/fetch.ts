@@ -173,7 +173,7 @@ const keyOf = ({ name, encryption }: Manifest, { settings }: BackupJobContext) =
  */
 async function fitToVolume(
   plan: RestorePlan,
-  { settings: { volume, verify }, say }: BackupJobContext,
+  { settings: { volume, verify, sizeField }, say }: BackupJobContext,
 ): Promise<RestorePlan> {
   const { backup, segments } = plan;
   const { bavail, bsize } = await statfs(volume);
@@ -182,7 +182,7 @@ async function fitToVolume(
   if (room >= backup.dataBytes + ofLog) return plan;
   const log = ofLog > 0 ? `, and the log after it ${formatSize(ofLog)}` : '';
   const needs = `backup ${backup.name} needs ${formatSize(backup.dataBytes)}${log}, and the volume has room for ${formatSize(room)}`;
-  const advice = `set a larger spec.${verify ? 'backup.' : ''}storage.size`;
+  const advice = `set a larger ${sizeField ?? `spec.${verify ? 'backup.' : ''}storage.size`}`;
   if (!verify || room < backup.dataBytes) throw new Permanent(`${needs}: ${advice}`);
   say(`${needs}: the binary log is not verified. To verify it, ${advice}`);
   return { ...plan, segments: [] };

@@ -20,6 +20,8 @@ export interface Jobs {
   readonly pods: readonly Live<Pod>[];
   readonly restore: Live<Job> | undefined;
   readonly idle: readonly StalledJob[];
+  /** True while `kubectl mysql undo` has a pod, whose logins do not count as a client's. */
+  readonly isUndoing?: boolean;
   /** The names of the backup and verification Jobs. There are none without `spec.backup`. */
   readonly names?: readonly string[];
   /** The percentage of a restore that has been downloaded, or undefined if it is unknown. */
@@ -79,7 +81,19 @@ export async function readJobs(
   const percent = downloader && restores ? await progress?.(downloader, signal) : undefined;
   const backups = listed.filter(({ metadata }) => metadata.labels?.[LABEL.job] !== 'restore');
   const idle = await findStalledJobs(restore ? [restore, ...backups] : backups, pods, cluster, now, signal);
-  return { pods, restore, idle, names: backups.map(({ metadata }) => metadata.name), percent, image };
+  const isUndoing = labelled.some(
+    ({ metadata, status }) =>
+      metadata.labels?.[LABEL.job] === 'undo' && /^(Pending|Running)$/.test(status?.phase ?? ''),
+  );
+  return {
+    pods,
+    restore,
+    idle,
+    ...(isUndoing && { isUndoing }),
+    names: backups.map(({ metadata }) => metadata.name),
+    percent,
+    image,
+  };
 }
 
 /**

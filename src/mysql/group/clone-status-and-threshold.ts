@@ -8,6 +8,7 @@ import type { SuccessfulReport } from '../members-interface.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 import { isFollowerGroup } from './follower-group-uuids.ts';
 import { withoutMarkers } from './timeline-marker-gtids.ts';
+import { isUndoUuid } from './undo-gtids.ts';
 
 export interface LastClone {
   readonly running: boolean;
@@ -73,8 +74,9 @@ export const failedCloneWithDataIntact = ({
 export function cloneThreshold(joiner: string, group: string, groupName: string): number {
   const missing = withoutMarkers(subtract(parseGtidSet(group), parseGtidSet(joiner)));
   // In a follower, foreign GTIDs are those of its source. They need no clone, because a follower always runs
-  // Group Replication, which has accepted them.
-  const isOfGroup = (source: string) => isFollowerGroup(groupName) || source.startsWith(groupName);
+  // Group Replication, which has accepted them. An undo writes only to tables with a key.
+  const isOfGroup = (source: string) =>
+    isFollowerGroup(groupName) || source.startsWith(groupName) || isUndoUuid(source);
   return [...missing.keys()].every(isOfGroup) ? 100_000 : 1;
 }
 

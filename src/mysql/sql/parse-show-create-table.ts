@@ -31,7 +31,8 @@ const TABLESPACE = new RegExp(String.raw`^\) /\*!50100 TABLESPACE (?!.innodb_)($
 const linesOf = (statement: Bytes): Bytes[] => statement.match(LINE) ?? [];
 const isOptions = (line: Bytes): boolean => line.startsWith(')');
 const optionsOf = (statement: Bytes): Bytes => linesOf(statement).find(isOptions) ?? '';
-const itemsOf = (statement: Bytes): Bytes[] =>
+/** Returns the definitions of the columns, and then those of the keys and constraints. */
+export const itemsOf = (statement: Bytes): Bytes[] =>
   linesOf(statement).flatMap((line) => (line.startsWith('  ') ? [line.slice(2).replace(/,$/, '')] : []));
 
 export const autoIncrementOf = (statement: Bytes): string | undefined =>

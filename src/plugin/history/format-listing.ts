@@ -1,9 +1,9 @@
 /** Formats the transactions that a search has found, and says which periods it has and has not read. */
 import type { Change, History, HistoryEntry, HistoryGap } from '../../api/history.ts';
 import { microsOf, microTimestamp } from '../../api/timestamp.ts';
+import { printable } from '../client/printable.ts';
 import { formatBytes } from '../client/progress.ts';
 import { table } from '../client/terminal-format.ts';
-import { printable } from './printable.ts';
 
 const nameOf = ({ database, table: name, object }: Omit<Change, 'kind'>): string =>
   [database, name ?? object].filter(Boolean).join('.');

@@ -2,8 +2,8 @@
 import type { ContainerStateTerminated } from 'kubernetes-types/core/v1.d.ts';
 import type { History, HistoryLine } from '../../api/history.ts';
 import { CommandError } from '../client/kubectl.ts';
+import { printable } from '../client/printable.ts';
 import { describeExit, jsonLinesOf } from '../job/log-lines.ts';
-import { printable } from './printable.ts';
 
 export const progressIn = (log: string): string | undefined =>
   jsonLinesOf<HistoryLine>(log).findLast((line) => 'progress' in line)?.progress;

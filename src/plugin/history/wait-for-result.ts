@@ -6,11 +6,11 @@ import type { ContainerState, Pod } from 'kubernetes-types/core/v1.d.ts';
 import type { History } from '../../api/history.ts';
 import { CommandError, type Kubectl } from '../client/kubectl.ts';
 import { waitFor } from '../client/poll-until-done.ts';
+import { printable } from '../client/printable.ts';
 import { withProgress } from '../client/progress.ts';
 import { type CreatedJob, podFailureOf, podsOf, stateOf, waitForStart } from '../job/wait-for-pod.ts';
 import { CONTAINER, DEADLINE_SECONDS } from './build-job.ts';
 import { progressIn, resultIn } from './parse-job-log.ts';
-import { printable } from './printable.ts';
 
 const LOG_TIMEOUT_MS = 60_000;
 

@@ -1,5 +1,5 @@
 /** Reads the log of a container in which a Job of the plugin prints lines of JSON. */
-import { printable } from '../history/printable.ts';
+import { printable } from '../client/printable.ts';
 
 /** Returns the JSON lines of the log, which also holds what Node.js has written to standard error. */
 export const jsonLinesOf = <Line>(log: string): Line[] =>

@@ -46,3 +46,10 @@ test("the scratch volume of an undo has the size of a verification's, plus twice
       .spec?.volumes?.[0]?.ephemeral?.volumeClaimTemplate?.spec.resources?.requests?.storage;
   assert.deepEqual([sizeFor(3 * 2 ** 30), sizeFor()], ['16Gi', '20Gi']);
 });
+
+test('the Job of an undo is deleted with its Mysql', () => {
+  assert.deepEqual(
+    jobOf(mysql).metadata.ownerReferences?.map(({ uid }) => uid),
+    [mysql.metadata.uid],
+  );
+});

@@ -9,6 +9,7 @@ import { type UndoRequest, undoIdOf } from '../../api/undo.ts';
 import { scratchSize, scratchVolume } from '../../controller/desired/job-scratch-volume.ts';
 import { jobTemplate } from '../../controller/desired/job-template.ts';
 import { withTlsTrustMount } from '../../controller/desired/job-tls-trust.ts';
+import { ownerReference } from '../../controller/desired/owner-references.ts';
 import { bytesOf } from '../../controller/desired/volume-size.ts';
 import { canPresentCertificate } from '../../mysql/member-from-pod.ts';
 import type { Installation } from '../job/find-installation.ts';
@@ -50,7 +51,12 @@ export function undoJob(
   );
   const canVerify = members.every((pod) => canPresentCertificate(mysql, pod));
   const { spec = plain.spec } = canVerify ? withTlsTrustMount(name, plain, 'containers') : plain;
-  return pluginJob(mysql, 'undo', isDryRun ? dryRunName(mysql) : undoName(mysql, request), spec);
+  const job = pluginJob(mysql, 'undo', isDryRun ? dryRunName(mysql) : undoName(mysql, request), spec);
+  // The Job goes with its Mysql, so that it cannot write to a new one of the same name.
+  return {
+    ...job,
+    metadata: { ...job.metadata, ownerReferences: [{ ...ownerReference(mysql), controller: false }] },
+  };
 }
 
 /**

@@ -1,8 +1,8 @@
 /** Formats the plan and the result of an undo. Every line is safe for a terminal. */
 import { CONFLICTS, type TableCounts, type UndoPlan, type UndoResult } from '../../api/undo.ts';
+import { printable } from '../client/printable.ts';
 import { formatBytes } from '../client/progress.ts';
 import { table } from '../client/terminal-format.ts';
-import { printable } from '../history/printable.ts';
 
 const reasonsOf = ({ conflicts }: TableCounts): [string, number][] =>
   Object.entries(conflicts).filter(([, rows]) => rows > 0);

@@ -1,7 +1,7 @@
 /** Reads how far an undo has come from the log of its container. */
 import type { ContainerStateTerminated } from 'kubernetes-types/core/v1.d.ts';
 import type { UndoLine, UndoPlan, UndoResult } from '../../api/undo.ts';
-import { printable } from '../history/printable.ts';
+import { printable } from '../client/printable.ts';
 import { describeExit, jsonLinesOf } from '../job/log-lines.ts';
 
 export type Failure = Extract<UndoLine, { error: string }>;

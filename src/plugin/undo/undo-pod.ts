@@ -7,8 +7,8 @@ import type { UndoAnswer } from '../../api/undo.ts';
 import { JOB_SERVER_CONTAINER } from '../../controller/desired/job-step-types.ts';
 import { CommandError, Forbidden, type Kubectl, Missing } from '../client/kubectl.ts';
 import { JOB_DEADLINE_SECONDS, waitFor } from '../client/poll-until-done.ts';
+import { printable } from '../client/printable.ts';
 import { withProgress } from '../client/progress.ts';
-import { printable } from '../history/printable.ts';
 import { hasStarted, podFailureOf, stateOf } from '../job/wait-for-pod.ts';
 import { CONTAINER } from './build-job.ts';
 import { hasEnded, parseLog, type UndoLog } from './parse-job-log.ts';
@@ -20,7 +20,7 @@ export const isLost = ({ metadata, status }: Pod): boolean =>
   Boolean(metadata?.deletionTimestamp) ||
   (status?.conditions ?? []).some((one) => one.type === 'DisruptionTarget' && one.status === 'True');
 
-const PROGRAM = ['node', '/app/backup.cjs'];
+const UNDO_PROGRAM = ['node', '/app/backup.cjs'];
 const TIMEOUT_MS = 60_000;
 /** How long an answer is repeated while the API server or the kubelet fails. */
 const ANSWER_SECONDS = 120;
@@ -48,7 +48,7 @@ export class UndoPod {
   /** The command with which the user can print the conflicts while this pod runs. */
   get conflictsCommand(): string {
     const exec = this.#kubectl.typed(`kubectl exec ${this.#name} -c ${CONTAINER}`);
-    return `${exec} -- ${PROGRAM.join(' ')} undo-conflicts`;
+    return `${exec} -- ${UNDO_PROGRAM.join(' ')} undo-conflicts`;
   }
 
   /** Updates `log`, and resolves with it. Throws PodLost. */
@@ -79,7 +79,7 @@ export class UndoPod {
 
   /** Sends the answer, unless the plan needs none any more. Throws PodLost. */
   async answer(answer: UndoAnswer, signal: AbortSignal): Promise<void> {
-    const command = [...PROGRAM, 'undo-answer', JSON.stringify(answer)];
+    const command = [...UNDO_PROGRAM, 'undo-answer', JSON.stringify(answer)];
     const send = async (): Promise<true> => {
       const log = await this.read();
       if (hasEnded(log) || log.isAnswered) return true;
@@ -100,7 +100,7 @@ export class UndoPod {
 
   /** Yields the conflicting rows as JSON lines, in pieces of any length that are safe for a terminal. */
   async *conflicts(): AsyncIterable<string> {
-    const run = this.#kubectl.exec(this.#name, [...PROGRAM, 'undo-conflicts'], CONTAINER);
+    const run = this.#kubectl.exec(this.#name, [...UNDO_PROGRAM, 'undo-conflicts'], CONTAINER);
     try {
       for await (const text of run.stdout.setEncoding('utf8'))
         yield (text as string).split('\n').map(printable).join('\n');

@@ -85,7 +85,8 @@ async function createTemporaryDefiners(
   return roles;
 }
 
-async function asCreated(
+/** Calls `run` with the object's CREATE statement, while the session has the object's own settings. */
+export async function asCreated(
   session: CopySession,
   object: StoredObject,
   run: (statement: Bytes) => Promise<unknown>,

@@ -29,16 +29,20 @@ export interface StoredObject extends TableName {
 export const describeStoredObject = (object: TableName & { readonly kind: Kind }): string =>
   `the ${object.kind.toLowerCase()} ${shownTable(object)}`;
 
+/** Triggers are sorted by ACTION_ORDER, because they fire in the order of their creation. */
+const triggerListing = (chosen: string): string =>
+  `SELECT 'TRIGGER', TRIGGER_SCHEMA, TRIGGER_NAME, DEFINER, NULL, DEFINER, TRIGGER_NAME, EVENT_OBJECT_TABLE
+    FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA ${chosen} ORDER BY ACTION_ORDER, 2, 3`;
+
 /**
  * Returns the queries that list stored objects as kind, database, name, definer, creation time and UTF-8
- * parts. Triggers are sorted by ACTION_ORDER, because they fire in the order of their creation.
+ * parts.
  */
 const listings = (chosen: string): string[] => [
   `SELECT ROUTINE_TYPE, ROUTINE_SCHEMA, ROUTINE_NAME, DEFINER, NULL, DEFINER, ROUTINE_NAME, DTD_IDENTIFIER, ROUTINE_COMMENT
     FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA ${chosen} ORDER BY 2, 3, 1`,
   `SELECT 'VIEW', TABLE_SCHEMA, TABLE_NAME, DEFINER, NULL FROM information_schema.VIEWS WHERE TABLE_SCHEMA ${chosen} ORDER BY 2, 3`,
-  `SELECT 'TRIGGER', TRIGGER_SCHEMA, TRIGGER_NAME, DEFINER, NULL, DEFINER, TRIGGER_NAME, EVENT_OBJECT_TABLE
-    FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA ${chosen} ORDER BY ACTION_ORDER, 2, 3`,
+  triggerListing(chosen),
   `SELECT 'EVENT', EVENT_SCHEMA, EVENT_NAME, DEFINER, UNIX_TIMESTAMP(CREATED), DEFINER, EVENT_NAME, EVENT_COMMENT
     FROM information_schema.EVENTS WHERE EVENT_SCHEMA ${chosen} ORDER BY 2, 3`,
 ];
@@ -55,12 +59,25 @@ const SHOWN: Readonly<Record<Kind, readonly ((typeof OF_PROGRAM)[number] | 'time
 
 const isKind = (kind: unknown): kind is Kind => typeof kind === 'string' && Object.hasOwn(SHOWN, kind);
 
-export async function readStoredObjects(
+export const readStoredObjects = (
   source: CopySession,
   excluded: readonly string[],
+): Promise<StoredObject[]> => readListed(source, listings(`NOT IN (${excluded.map(quoteText)})`));
+
+/** Reads the objects of one database, or only the triggers of its table `table`. */
+export function readStoredObjectsIn(
+  source: CopySession,
+  database: string,
+  table?: string,
 ): Promise<StoredObject[]> {
+  const chosen = `= ${quoteText(database)}`;
+  if (table === undefined) return readListed(source, listings(chosen));
+  return readListed(source, [triggerListing(`${chosen} AND EVENT_OBJECT_TABLE = ${quoteText(table)}`)]);
+}
+
+async function readListed(source: CopySession, queries: readonly string[]): Promise<StoredObject[]> {
   const objects: StoredObject[] = [];
-  for (const listing of listings(`NOT IN (${excluded.map(quoteText)})`))
+  for (const listing of queries)
     for (const [kind, schema, name, definer, created, ...utf8Parts] of await source.query(listing)) {
       const place = { schema: schema ?? '', name: name ?? '' };
       if (!isKind(kind))

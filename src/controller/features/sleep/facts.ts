@@ -105,6 +105,7 @@ export function keptAwakeBy(facts: Facts): readonly string[] {
     spec.backup && isProtectionAwaited(protection) && `Protected is False (${protection.reason})`,
     observed.dueBackup && 'a backup is due',
     isComparisonAwaited(facts) && 'a verification needs the members',
+    observed.jobs.isUndoing && 'an undo is running',
     unlogged.isSuspected && 'the members are being compared',
     users && !users.areSet && 'spec.users is being applied',
     members.some(({ pod }) => !pod || !isReady(pod)) && 'a member is not ready',

@@ -45,7 +45,9 @@ serve() {
     version) echo "$MYSQLD_VERSION" ;;
     restored) if restored; then echo yes; fi ;;
     create) rm -rf "$COPY"; make_data "$COPY" >"$LOG" 2>&1 || broken ;;
-    start) EXTRA_CONFIG=${EXTRA_CONFIG:-}$'\n'$2 start_private "$COPY" 6<&- ;;
+    start)
+      [ ! -d "$RECORDED" ] || export TZ=:$RECORDED/zone # An undo replays more of the log on this server.
+      EXTRA_CONFIG=${EXTRA_CONFIG:-}$'\n'$2 start_private "$COPY" 6<&- ;;
     zones) load_zones ;;
     check) [ -z "$mysqld_pid" ] || sql -e 'DO 0' 2>/dev/null || broken ;;
     stop) stop_private; mysqld_pid='' ;;

@@ -1,0 +1,85 @@
+/**
+ * Checks the primary within an undo's transaction, before its rows are sent and before they are committed.
+ */
+import { Permanent, Retryable } from '../../errors.ts';
+import { quoteTable, shownTable } from '../../mysql/sql/catalog.ts';
+import { matches, textOfValue } from '../base/column-sql.ts';
+import { CannotUndo, type UndoSession } from '../base/session.ts';
+import { columnsNamed, namesOf, readShape, type TableShape } from '../base/table-shape.ts';
+import type { Workspace } from '../base/workspace.ts';
+import type { Journal } from '../merge/journal.ts';
+import { conditionsFor } from '../merge/live-rows.ts';
+import { tableNamed, type WorkingTables } from '../merge/working-tables.ts';
+
+/** Row events name columns only by their place. The transaction's locks keep any DDL out from now on. */
+export async function assertUnaltered(
+  primary: UndoSession,
+  { shape: planned, location }: WorkingTables,
+): Promise<void> {
+  const table = location() ?? planned;
+  await primary.run(`SELECT 1 FROM ${quoteTable(table)} LIMIT 0`);
+  const layoutOf = (shape: TableShape | undefined): string =>
+    JSON.stringify([
+      shape?.columns.map(({ name, definition, collation, generated }) => [
+        name,
+        definition,
+        collation,
+        generated,
+      ]),
+      shape?.uniques,
+    ]);
+  if (layoutOf(await readShape(primary, table)) !== layoutOf(planned))
+    throw new Permanent(
+      `${shownTable(planned)} has been altered since the plan was made. Run the same command again`,
+    );
+}
+
+/**
+ * Throws unless the primary now has exactly the merged rows under all keys that were read or written. JSON is
+ * left out, because its copies may be inexact.
+ */
+export async function assertMerged(
+  workspace: Workspace,
+  primary: UndoSession,
+  table: WorkingTables,
+): Promise<void> {
+  const { shape, live, merged, batchRows } = table;
+  const values = shape.columns
+    .filter(({ type, generated }) => type !== 'json' && generated !== 'virtual')
+    .map((column) => `IFNULL(CRC32(${textOfValue('', column)}), '')`);
+  const sum = `SELECT IFNULL(SUM(CRC32(CONCAT_WS(',', ${values})) + 1), 0) FROM`;
+  const sumOn = async (db: UndoSession, from: string): Promise<bigint> =>
+    BigInt((await db.run(`${sum} ${from}`))[0]?.[0] ?? 0);
+  const columns = columnsNamed(shape, namesOf(shape.key));
+  const gone = `${live} AS v WHERE NOT EXISTS (SELECT 1 FROM ${merged} AS m WHERE ${matches('m', columns, 'v')})`;
+  let found = 0n;
+  for (const from of [`${merged} AS v`, gone])
+    for await (const condition of conditionsFor(workspace, { columns, from }, namesOf(columns), batchRows))
+      found += await sumOn(primary, `${quoteTable(table.location() ?? shape)} WHERE ${condition}`);
+  if (found !== (await sumOn(workspace.db, merged)))
+    throw new CannotUndo(
+      `the rows of ${shownTable(shape)} came out other than planned, so they were rolled back`,
+    );
+}
+
+/**
+ * Looks for children of the rows that the undo has just removed. The merge has found none, but its locks keep
+ * new ones out only if they refer to the primary key. Throws Retryable, so that the next merge sees the
+ * child.
+ */
+export async function assertNoOrphans(
+  { workspace, tables, foreignKeys }: Journal,
+  primary: UndoSession,
+  changed: readonly WorkingTables[],
+): Promise<void> {
+  for (const { parent, child, columns: referring, parentColumns } of foreignKeys) {
+    const own = tableNamed(changed, parent);
+    const columns = own ? columnsNamed(own.shape, parentColumns) : [];
+    if (!own || `${namesOf(columns)}` === `${namesOf(own.shape.key)}`) continue;
+    const children = tableNamed(tables, child)?.location() ?? child;
+    const from = `${own.live} AS v WHERE NOT EXISTS (SELECT 1 FROM ${own.merged} AS m WHERE ${matches('m', columns, 'v')})`;
+    for await (const condition of conditionsFor(workspace, { columns, from }, referring, own.batchRows))
+      if (await primary.number(`SELECT 1 FROM ${quoteTable(children)} WHERE ${condition} LIMIT 1 FOR SHARE`))
+        throw new Retryable(`a new row of ${shownTable(child)} refers to a row that the undo would remove`);
+  }
+}

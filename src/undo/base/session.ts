@@ -1,0 +1,60 @@
+/** The SQL sessions of an undo, on the primary and on the Job's restored copy. */
+import { Permanent } from '../../errors.ts';
+import type { RowChange } from '../../mysql/binlog/row-images.ts';
+import { RowStatement, type RowTarget } from '../../mysql/binlog/write-row-events.ts';
+import type { Rows } from '../../mysql/sql/queryable.ts';
+import { NO_TIMEOUT } from '../../mysql/sql/session.ts';
+import { CopySession } from '../../seed/copy/raw-bytes-session.ts';
+
+/** An error for what cannot be undone exactly. `why` is a clause without a full stop. */
+export class CannotUndo extends Permanent {
+  constructor(why: string) {
+    super(`${why}. Restore to just before the mistake instead, with kubectl mysql restore --before GTID`);
+  }
+}
+
+/** The size from which collected rows are sent. MySQL accepts statements of 64 MiB by default. */
+const STATEMENT_BYTES = 512 * 1024;
+
+export class UndoSession extends CopySession {
+  /** The rows that `queueRow` has not sent yet. They are of one table. */
+  #queued:
+    | { readonly target: RowTarget; readonly isChecked: boolean; readonly statement: RowStatement }
+    | undefined;
+
+  /** Runs a statement without a timeout, because its time grows with the mistake. */
+  run(sql: string): Promise<Rows> {
+    return this.query(sql, NO_TIMEOUT);
+  }
+
+  /** Returns the first value of a query as a number, or 0 if there is none. */
+  async number(sql: string): Promise<number> {
+    return Number((await this.run(sql))[0]?.[0] ?? 0);
+  }
+
+  /** Runs a statement, and returns the number of rows that it has affected. */
+  async change(sql: string): Promise<number> {
+    await this.run(sql);
+    return this.number('SELECT ROW_COUNT()');
+  }
+
+  /** Applies a row as a row event, at the latest with `sendRows`. `isChecked` turns foreign keys on. */
+  async queueRow(target: RowTarget, row: RowChange, isChecked = false): Promise<void> {
+    if (this.#queued?.target !== target || this.#queued.isChecked !== isChecked) await this.sendRows();
+    this.#queued ??= { target, isChecked, statement: new RowStatement(target, isChecked) };
+    this.#queued.statement.add(row);
+    if (this.#queued.statement.bytes >= STATEMENT_BYTES) await this.sendRows();
+  }
+
+  async sendRows(): Promise<void> {
+    const statement = this.#queued?.statement.toString();
+    this.#queued = undefined;
+    if (statement) await this.run(statement);
+  }
+}
+
+/** Ends a transaction that has a GTID but no work, so that the GTID is recorded. */
+export async function commitNothing(db: UndoSession): Promise<void> {
+  await db.run('BEGIN');
+  await db.run('COMMIT');
+}

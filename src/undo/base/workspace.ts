@@ -1,0 +1,104 @@
+/** The database on the restored copy in which an undo keeps its working tables. */
+import { createReadStream } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { LENGTH_AT, MAGIC } from '../../mysql/binlog/event-format.ts';
+import { readRowEvents } from '../../mysql/binlog/read-row-events.ts';
+import { type RowImage, rowsIn, type TableMap } from '../../mysql/binlog/row-images.ts';
+import { binlogStatement } from '../../mysql/binlog/write-row-events.ts';
+import { quoteText } from '../../mysql/sql/quote.ts';
+import { prepareTarget } from '../../seed/copy/session-variables.ts';
+import type { UndoSession } from './session.ts';
+
+export const WORKSPACE = 'mysql_operator_undo';
+/** The column that identifies a changed row in the tables of the mistake. */
+export const ID = '_undo_id';
+/** The column that identifies a row in the copies of live rows, even when its key changes. */
+export const ROW = '_undo_row';
+
+/**
+ * Returns the options of the restored copy. Its binary log serves only to encode rows: MySQL writes them in
+ * the form that the primary is then sent.
+ */
+export const workspaceOptions = (folder: string): string[] => [
+  `log_bin = ${join(folder, 'rows')}`,
+  ...['binlog_format = ROW', 'binlog_row_image = FULL', 'binlog_checksum = NONE', 'sync_binlog = 0'],
+  ...['loose_log_slave_updates = OFF', 'relay_log_purge = OFF', 'max_allowed_packet = 1G'],
+  ...['innodb_doublewrite = OFF', 'sort_buffer_size = 32M'],
+];
+
+export interface EncodedRow {
+  readonly map: TableMap;
+  readonly image: RowImage;
+}
+
+export class Workspace {
+  readonly db: UndoSession;
+  readonly say: (progress: string) => void;
+  readonly #folder: string;
+  #tables = 0;
+  #format = '';
+
+  private constructor(db: UndoSession, folder: string, say: (progress: string) => void) {
+    this.db = db;
+    this.#folder = folder;
+    this.say = say;
+  }
+
+  /** `db` is a session on a server that was started with `workspaceOptions(folder)`. */
+  static async open(db: UndoSession, folder: string, say: (progress: string) => void): Promise<Workspace> {
+    const workspace = new Workspace(db, folder, say);
+    await prepareTarget(db);
+    await db.run('SET GLOBAL read_only = OFF');
+    await db.run(
+      "SET sql_log_bin = OFF, transaction_isolation = 'READ-COMMITTED', information_schema_stats_expiry = 0",
+    );
+    await db.run(`CREATE DATABASE ${WORKSPACE}`);
+    await db.run(`USE ${WORKSPACE}`);
+    const empty = (await readFile(join(folder, await workspace.#nextLog()))).subarray(MAGIC.length);
+    workspace.#format = binlogStatement(empty.subarray(0, empty.readUInt32LE(LENGTH_AT)));
+    await workspace.announceFormat(db);
+    return workspace;
+  }
+
+  /** Prepares a session of any server for the row events that an undo builds. */
+  async announceFormat(session: UndoSession): Promise<void> {
+    await session.run(this.#format);
+    // A format description event leaves gtid_next undetermined, which fails the next statement.
+    await session.run("SET gtid_next = 'AUTOMATIC'");
+  }
+
+  /** Returns a name that no working table has yet. */
+  newName(purpose: string): string {
+    this.#tables += 1;
+    return `${purpose}_${this.#tables}`;
+  }
+
+  /**
+   * Runs each INSERT, and returns its rows as MySQL has logged them. They can be read until the next call.
+   */
+  async encode(inserts: readonly string[]): Promise<AsyncGenerator<EncodedRow>[]> {
+    let file = await this.#nextLog();
+    await this.db.run(`PURGE BINARY LOGS TO ${quoteText(file)}`);
+    const files: string[] = [];
+    for (const insert of inserts) {
+      files.push(file);
+      await this.db.run('SET sql_log_bin = ON');
+      await this.db.run(insert);
+      await this.db.run('SET sql_log_bin = OFF');
+      file = await this.#nextLog();
+    }
+    return files.map((name) => insertedRows(join(this.#folder, name)));
+  }
+
+  /** Begins a new binary log file, and returns its name. */
+  async #nextLog(): Promise<string> {
+    await this.db.run('FLUSH BINARY LOGS');
+    return String((await this.db.run('SHOW BINARY LOGS')).at(-1)?.[0]);
+  }
+}
+
+async function* insertedRows(path: string): AsyncGenerator<EncodedRow> {
+  for await (const { map, event } of readRowEvents(createReadStream(path)))
+    for (const { after = [] } of rowsIn(event, map)) yield { map, image: after };
+}

@@ -1,0 +1,134 @@
+/** Copies rows from the primary into the working tables, a batch at a time. */
+import { isMissing } from '../../mysql/accounts/tenant-owners-table.ts';
+import { type Column, quoteTable, type TableName } from '../../mysql/sql/catalog.ts';
+import type { Rows } from '../../mysql/sql/queryable.ts';
+import {
+  copiesOf,
+  hasInexactJson,
+  listOf,
+  literalOf,
+  loggedBytes,
+  of,
+  textOfValue,
+} from '../base/column-sql.ts';
+import type { UndoSession } from '../base/session.ts';
+import { plainColumns } from '../base/table-shape.ts';
+import { ROW, type Workspace } from '../base/workspace.ts';
+import { INEXACT, rowsInBatch, type WorkingTables } from './working-tables.ts';
+
+/** The values of some columns in the rows of the alias `v`. `from` is a FROM clause in the workspace. */
+export interface Values {
+  readonly columns: readonly Column[];
+  readonly from: string;
+}
+
+const tupleOf = (columns: readonly Column[], row: Rows[number]): string =>
+  `(${columns.map((column, at) => literalOf(column, row[at]))})`;
+
+/** Yields conditions that together select the rows in which the columns `names` have these values. */
+export async function* conditionsFor(
+  { db }: Workspace,
+  { columns, from }: Values,
+  names: readonly string[],
+  batchRows: number,
+): AsyncGenerator<string> {
+  await db.run('DROP TEMPORARY TABLE IF EXISTS wanted');
+  const count = await db.change(
+    `CREATE TEMPORARY TABLE wanted (${ROW} BIGINT PRIMARY KEY)
+      SELECT ROW_NUMBER() OVER () AS ${ROW}, d.* FROM (SELECT DISTINCT ${listOf('v', columns)} FROM ${from}) AS d`,
+  );
+  const list = listOf(
+    '',
+    names.map((name) => ({ name })),
+  );
+  for (let first = 1; first <= count; first += batchRows) {
+    const rows = await db.queryBytes(
+      `SELECT ${columns.map((column) => textOfValue('', column))} FROM wanted WHERE ${ROW} BETWEEN ${first} AND ${first + batchRows - 1}`,
+    );
+    const tuples = rows.filter((row) => !row.includes(null)).map((row) => tupleOf(columns, row));
+    if (tuples.length > 0) yield `(${list}) IN (${tuples})`;
+  }
+}
+
+export class LiveRows {
+  readonly #workspace: Workspace;
+  readonly #primary: UndoSession;
+  readonly #locks: boolean;
+
+  /** With `locks`, the rows stay as they were read until the session's transaction ends. */
+  constructor(workspace: Workspace, primary: UndoSession, locks: boolean) {
+    this.#workspace = workspace;
+    this.#primary = primary;
+    this.#locks = locks;
+  }
+
+  /** Adds the rows with these values in the columns `names` to `live` and `merged`, unless they are there. */
+  async copy(
+    table: WorkingTables,
+    names: readonly string[],
+    values: Values,
+    lock: 'UPDATE' | 'SHARE',
+  ): Promise<void> {
+    const { db } = this.#workspace;
+    const { shape, live, merged, batchRows } = table;
+    const location = table.location();
+    if (!location) return;
+    const plain = plainColumns(shape);
+    const columns = plain.filter(({ name }) => !table.absentColumns().includes(name));
+    const known = await db.number(`SELECT MAX(${ROW}) FROM ${live}`);
+    const select = `SELECT ${columns.map((column) => textOfValue('', column))}, ${hasInexactJson(columns)}`;
+    const locking = this.#locks ? `FOR ${lock}` : '';
+    for await (const condition of conditionsFor(this.#workspace, values, names, batchRows)) {
+      const from = `FROM ${quoteTable(location)} WHERE ${condition}`;
+      // The rows may have grown since the mistake, or be parents and children of any size and number.
+      const [[total, largest] = []] = await this.#primary.run(
+        `SELECT COUNT(*), MAX(${loggedBytes('', columns)}) ${from} ${locking}`,
+      );
+      // A page has room for one more row than a batch of keys finds, so that one that is not full is the
+      // last.
+      const page = rowsInBatch(shape, Number(largest)) + 1;
+      for (let offset = 0, isFull = Number(total) > 0; isFull; offset += page) {
+        const rows = await this.#primary.queryBytes(
+          `${select} ${from} LIMIT ${page} OFFSET ${offset} ${locking}`,
+        );
+        isFull = rows.length === page;
+        const tuples = rows.map((row) => `${tupleOf(columns, row).slice(0, -1)}, ${Number(row.at(-1))})`);
+        if (rows.length > 0)
+          await db.run(
+            `INSERT INTO ${live} (${listOf('', columns)}, ${INEXACT}) VALUES ${tuples} ON DUPLICATE KEY UPDATE ${ROW} = ${ROW}`,
+          );
+      }
+    }
+    await db.run(
+      `INSERT INTO ${merged} (${ROW}, ${listOf('', plain)}) SELECT ${ROW}, ${copiesOf('', plain)} FROM ${live} WHERE ${ROW} > ${known}`,
+    );
+  }
+
+  /**
+   * Finds out which of the values occur in the columns `names` of a table that the undo does not change.
+   * Returns a new working table with those values, under those names.
+   */
+  async lookUp(table: TableName, names: readonly string[], values: Values): Promise<string> {
+    const { db } = this.#workspace;
+    const found = this.#workspace.newName('found');
+    const columns = values.columns.map((column, at) => ({ ...column, name: names[at] ?? '' }));
+    const renamed = values.columns.map(
+      (column, at) => `${of('v', column)} AS ${of('', columns[at] ?? column)}`,
+    );
+    await db.run(
+      `CREATE TABLE ${found} (KEY (${listOf('', columns)})) SELECT ${renamed} FROM ${values.from} LIMIT 0`,
+    );
+    for await (const condition of conditionsFor(this.#workspace, values, names, LOOKUP_ROWS)) {
+      const rows = await this.#primary
+        .queryBytes(
+          `SELECT DISTINCT ${columns.map((column) => textOfValue('', column))} FROM ${quoteTable(table)} WHERE ${condition} ${this.#locks ? 'FOR SHARE' : ''}`,
+        )
+        .catch((error: unknown) => (isMissing(error) ? [] : Promise.reject(error)));
+      if (rows.length > 0)
+        await db.run(`INSERT INTO ${found} VALUES ${rows.map((row) => tupleOf(columns, row))}`);
+    }
+    return found;
+  }
+}
+
+const LOOKUP_ROWS = 1_000;

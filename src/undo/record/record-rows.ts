@@ -1,0 +1,112 @@
+/** Records the rows that a step changes, by copying them before and after it is applied. */
+import type { RowEvent } from '../../mysql/binlog/read-row-events.ts';
+import { quoteTable } from '../../mysql/sql/catalog.ts';
+import { quoteName } from '../../mysql/sql/quote.ts';
+import { asCreated } from '../../seed/copy/create-stored-objects.ts';
+import { readStoredObjectsIn } from '../../seed/copy/read-stored-objects.ts';
+import { matches, of } from '../base/column-sql.ts';
+import { type ForeignKey, hasKeyword, type TableShape } from '../base/table-shape.ts';
+import { ID, WORKSPACE } from '../base/workspace.ts';
+import { mayChangeKey, TouchedRowFinder, type TouchedRows } from './find-touched-rows.ts';
+import type { RecordedRows, Recording } from './recording.ts';
+
+export type Step = Pick<RecordedRows, 'step' | 'time'>;
+/** Completes a recording once its step has been applied. */
+export type Completion = () => Promise<void>;
+
+/** The value of the marker column in a row that the step has inserted. Other unmarked rows have 0. */
+const INSERTED = -1;
+
+/** Records the rows that these events and their cascades are about to change. */
+export async function recordRowChanges(
+  recording: Recording,
+  step: Step,
+  foreignKeys: readonly ForeignKey[],
+  events: AsyncIterable<RowEvent>,
+): Promise<Completion[]> {
+  const completions: Completion[] = [];
+  for (const touched of await new TouchedRowFinder(recording, foreignKeys).find(events)) {
+    if (!recording.isExcluded(touched.shape))
+      completions.push(await recordTouchedRows(recording, step, touched));
+    await recording.workspace.db.run(`DROP TABLE ${touched.keys}`);
+  }
+  return completions;
+}
+
+async function recordTouchedRows(
+  recording: Recording,
+  step: Step,
+  touched: TouchedRows,
+): Promise<Completion> {
+  const { db } = recording.workspace;
+  const { shape, keys } = touched;
+  const table = `${quoteTable(shape)} AS t`;
+  const [before, after] = [
+    await recording.copiesFor('before', shape),
+    await recording.copiesFor('after', shape),
+  ];
+  const { ids, byKey, firstId, lastId } = await recording.numberRows(shape, `${keys} AS t`);
+  const range = { ...step, before, after, firstId, lastId };
+  await recording.copyRows(before, `i.${ID}`, byKey);
+  if (mayChangeKey(touched)) await markRows(recording, shape, byKey);
+  return async () => {
+    recording.rows.push(range);
+    if (!mayChangeKey(touched)) await recording.copyRows(after, `i.${ID}`, byKey);
+    else {
+      await recording.copyRows(after, `t.${ID}`, `${table} WHERE t.${ID} > 0`);
+      // An inserted row takes the place of a deleted one with its key, as after REPLACE.
+      const isFree = `NOT EXISTS (SELECT 1 FROM ${after.table} AS a WHERE a.${ID} = i.${ID})`;
+      await recording.copyRows(after, `i.${ID}`, `${byKey} WHERE t.${ID} = ${INSERTED} AND ${isFree}`);
+      const isCopied = `EXISTS (SELECT 1 FROM ${ids} AS i JOIN ${after.table} AS a USING (${ID})
+        WHERE ${matches('i', shape.key, 't')} AND ${matches('a', shape.key, 't')})`;
+      const rest = await recording.numberRows(
+        shape,
+        `${table} WHERE t.${ID} = ${INSERTED} AND NOT ${isCopied}`,
+      );
+      await recording.copyRows(after, `i.${ID}`, rest.byKey);
+      recording.rows.push({ ...range, firstId: rest.firstId, lastId: rest.lastId });
+      await db.run(`DROP TABLE ${rest.ids}`);
+      await db.run(`ALTER TABLE ${quoteTable(shape)} DROP COLUMN ${ID}`);
+    }
+    await db.run(`DROP TABLE ${ids}`);
+  };
+}
+
+/**
+ * Writes each touched row's ID into a new last column of the restored table. Row events and cascades leave
+ * that column alone, so it identifies a row whose key changes.
+ */
+async function markRows({ workspace: { db } }: Recording, shape: TableShape, byKey: string): Promise<void> {
+  const table = quoteTable(shape);
+  await db.run(`ALTER TABLE ${table} ADD COLUMN ${ID} BIGINT NOT NULL DEFAULT 0`);
+  // Neither a trigger nor ON UPDATE CURRENT_TIMESTAMP may change the data for the marking.
+  const triggers = await readStoredObjectsIn(db, shape.schema, shape.name);
+  for (const trigger of triggers) await db.run(`DROP TRIGGER ${quoteTable(trigger)}`);
+  const kept = shape.columns.filter((column) => hasKeyword(column, 'ON UPDATE'));
+  await db.run(
+    `UPDATE ${byKey} SET ${[`t.${ID} = i.${ID}`, ...kept.map((one) => `${of('t', one)} = ${of('t', one)}`)].join(', ')}`,
+  );
+  await db.run(`USE ${quoteName(shape.schema)}`);
+  for (const trigger of triggers) await asCreated(db, trigger, (statement) => db.execute(statement));
+  await db.run(`USE ${WORKSPACE}`);
+  await db.run(`ALTER TABLE ${table} ALTER COLUMN ${ID} SET DEFAULT ${INSERTED}`);
+}
+
+/** Records every row of a table. `shapeAfter` returns its shape after the step, if it keeps its rows. */
+export async function recordAllRows(
+  recording: Recording,
+  step: Step,
+  shape: TableShape,
+  shapeAfter?: () => Promise<TableShape>,
+): Promise<Completion> {
+  const before = await recording.copiesFor('before', shape);
+  const empty = await recording.copiesFor('after', shape);
+  const { ids, byKey, firstId, lastId } = await recording.numberRows(shape, `${quoteTable(shape)} AS t`);
+  await recording.copyRows(before, `i.${ID}`, byKey);
+  return async () => {
+    const after = shapeAfter ? await recording.copiesFor('after', await shapeAfter()) : empty;
+    if (shapeAfter) await recording.copyRows(after, `i.${ID}`, byKey);
+    recording.rows.push({ ...step, before, after, firstId, lastId });
+    await recording.workspace.db.run(`DROP TABLE ${ids}`);
+  };
+}
