@@ -163,3 +163,10 @@ test('npm run image and npm run plugin print the paths of the files that they bu
   assert.match(await lastLineOf('image'), /dist\/image\.tar/);
   assert.match(await lastLineOf('plugin'), /^dist\/plugin\/kubectl-mysql/);
 });
+
+test('npm run bench:undo prints the time of an undo and of a restore, the slowest other write, and the memory', {
+  skip: noMysqld,
+}, async () => {
+  const figures = JSON.parse(await lastLineOf('bench:undo', '--megabytes 2 --rows 1000'));
+  for (const name of ['ratio', 'slowestWriteSeconds', 'programMiB']) assert.ok(figures[name] > 0, name);
+});

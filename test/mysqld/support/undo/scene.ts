@@ -1,0 +1,82 @@
+/** A group with a backup and a binlog archive, on which tests make mistakes and undo them. */
+import assert from 'node:assert/strict';
+import type { Connection } from 'mysql2/promise';
+import type { UndoTable } from '../../../../src/api/undo.ts';
+import { serveStore } from '../../../../src/dev/fakes/store/index.ts';
+import { newTimeline } from '../../../../src/mysql/group/timeline-marker-gtids.ts';
+import { EMPTY, formatGtidSet, subtract } from '../../../../src/mysql/gtid.ts';
+import { Bucket } from '../bucket.ts';
+import { executedOn } from '../content.ts';
+import { joinGroup, signal, writable } from '../defaults.ts';
+import { ACCESS, Machine, membersOf } from '../group.ts';
+import type { Pod } from '../pod.ts';
+import { UndoJob } from './job.ts';
+
+export class Scene implements AsyncDisposable {
+  readonly machine: Machine;
+  readonly bucket: Bucket;
+  readonly members: readonly Pod[];
+  primary: Pod;
+
+  private constructor(machine: Machine, bucket: Bucket, members: readonly Pod[]) {
+    this.machine = machine;
+    this.bucket = bucket;
+    this.members = members;
+    this.primary = members[0] ?? assert.fail('no member');
+  }
+
+  static async create(size: number, machine?: Machine): Promise<Scene> {
+    const own = machine ?? (await Machine.create());
+    const members = await Promise.all(Array.from({ length: size }, (_, ordinal) => own.started(ordinal)));
+    const scene = new Scene(own, new Bucket(await serveStore(), own), members);
+    const { primary } = scene;
+    const order = {
+      expected: formatGtidSet(await executedOn(primary)),
+      history: newTimeline(new Date(), EMPTY, 'undo'),
+    };
+    await membersOf(primary).bootstrap(primary.member, ACCESS, order, signal);
+    await writable(primary);
+    for (const member of members.slice(1)) await joinGroup(member, primary, members);
+    return scene;
+  }
+
+  /** Takes a backup, and begins the archive, which must be older. */
+  async backUp(): Promise<void> {
+    await this.archive();
+    await this.bucket.backUp(...this.members);
+  }
+
+  archive(): Promise<void> {
+    return this.bucket.archive(
+      this.primary,
+      1,
+      this.members.filter((one) => one !== this.primary),
+    );
+  }
+
+  /** Runs statements, and returns the rows of the last one as arrays. */
+  async sql(...statements: string[]): Promise<unknown[][]> {
+    return (await this.primary.sql(...statements)).map((row) => Object.values(row));
+  }
+
+  /** Runs statements while no other client writes, and returns their GTID set. */
+  async mistake(...statements: string[]): Promise<string> {
+    const before = await executedOn(this.primary);
+    await this.primary.sql(...statements);
+    return formatGtidSet(subtract(await executedOn(this.primary), before));
+  }
+
+  connect(): Promise<Connection> {
+    return this.primary.connect();
+  }
+
+  async undo(gtids: readonly string[], excluded: readonly UndoTable[] = []): Promise<UndoJob> {
+    await this.archive();
+    return UndoJob.start(this.bucket, this.members, gtids, excluded);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.bucket[Symbol.asyncDispose]();
+    await this.machine[Symbol.asyncDispose]();
+  }
+}
