@@ -27,10 +27,12 @@ const OPTIONS = {
 const ROWS_PER_MEGABYTE = 2_000;
 const BATCH = 50_000;
 const LONG_SECONDS = 3_600;
+/** The settings of a Job's server under a limit of 2Gi. They replace the tiny ones that tests use. */
+const JOB_OF_2_GI = ['innodb_buffer_pool_size=896M', 'loose_innodb_redo_log_capacity=100M'];
 
 async function fill(scene: Scene, total: number): Promise<void> {
   await scene.sql(
-    'SET GLOBAL innodb_buffer_pool_size = 1073741824, GLOBAL innodb_redo_log_capacity = 536870912',
+    'SET GLOBAL innodb_redo_log_capacity = 536870912',
     'CREATE DATABASE app',
     'CREATE TABLE app.t (id INT PRIMARY KEY, n INT, filler VARCHAR(500)) CHARSET ascii',
   );
@@ -108,7 +110,9 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   if (sizes.some((rows) => rows >= total))
     throw new Misused(`--rows must be below ${total}, or raise --megabytes`);
   console.log(`MySQL ${INSTALLED?.version}`);
-  await using scene = await Scene.create(1, await Machine.onDisk());
+  const machine = await Machine.onDisk();
+  machine.settings = JOB_OF_2_GI;
+  await using scene = await Scene.create(1, machine);
   await fill(scene, total);
   // The archive need not hold the loading.
   await scene.sql('FLUSH BINARY LOGS', 'DO SLEEP(1)', 'PURGE BINARY LOGS BEFORE NOW()');

@@ -44,6 +44,8 @@ export class Machine implements AsyncDisposable {
   readonly #pods: Pod[] = [];
   readonly #image: Installation | undefined;
   readonly access: Access;
+  /** Lines of my.cnf for the pods that are made from now on. */
+  settings: readonly string[] = [];
   #template: Promise<string> | undefined;
 
   private constructor(folder: string, image: Installation | undefined, access: Access) {
@@ -79,6 +81,7 @@ export class Machine implements AsyncDisposable {
       ...(notifyUrl ? { notifyUrl } : {}),
     });
     pod.image = this.#image;
+    pod.settings = this.settings;
     this.#pods.push(pod);
     return pod;
   }

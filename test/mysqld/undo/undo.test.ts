@@ -13,14 +13,6 @@ import { Scene } from '../support/undo/scene.ts';
 
 describe('undo', { skip: noMysqld || without('undo', '8.0.23') }, () => {
   let scene: Scene;
-  let plan: UndoPlan;
-  let result: UndoResult;
-  let conflicts: ConflictRow[];
-  const gtids: string[] = [];
-  const executed: Record<string, string> = {};
-  const note = async (moment: string) => {
-    executed[moment] = formatGtidSet(await executedOn(scene.primary));
-  };
   const run = (index: number, statements: readonly string[] = []) => [`USE case${index}`, ...statements];
   const EXCLUDED = CASES.flatMap(({ excluded = [] }, index) =>
     excluded.map((table) => ({ database: `case${index}`, table })),
@@ -31,58 +23,76 @@ describe('undo', { skip: noMysqld || without('undo', '8.0.23') }, () => {
     for (const [index, { given }] of CASES.entries())
       await scene.sql(`CREATE DATABASE case${index} COLLATE utf8mb4_unicode_ci`, ...run(index, given));
     await scene.backUp();
-    for (const [index, { history }] of CASES.entries())
-      for (const { mistake, good } of history)
-        if (mistake) gtids.push(await scene.mistake(...run(index, mistake)));
-        else await scene.sql(...run(index, good));
-    await note('before');
-    await using job = await scene.undo(gtids, EXCLUDED);
-    plan = await job.plan();
-    await note('planned');
-    result = await job.confirm({ skipsConflicts: true });
-    conflicts = await job.conflicts();
   });
   after(() => scene?.[Symbol.asyncDispose]());
 
-  test('undo changes nothing until its plan is confirmed, and then does what the plan says', () => {
-    assert.equal(executed.planned, executed.before);
-    assert.deepEqual(result.tables, plan.tables);
-    assert.equal(plan.committed, '');
-  });
+  describe('of many mistakes at once', () => {
+    let plan: UndoPlan;
+    let result: UndoResult;
+    let conflicts: ConflictRow[];
+    const gtids: string[] = [];
+    const executed: Record<string, string> = {};
+    const note = async (moment: string) => {
+      executed[moment] = formatGtidSet(await executedOn(scene.primary));
+    };
 
-  async function check(index: number, { checks, conflicts: expected = [], statements }: Case): Promise<void> {
-    const database = `case${index}`;
-    const own = conflicts.filter((one) => one.database === database);
-    assert.deepEqual(
-      own.map(({ table, conflict, key }) => `${table} ${Object.values(key)} ${conflict}`).sort(),
-      expected,
-    );
-    const printed = result.statements.filter((statement) => statement.includes(`\`${database}\``));
-    assert.equal(printed.length, statements ?? 0, printed.join('\n'));
-    await scene.sql(...printed);
-    for (const [query, rows] of checks) {
-      const found = await scene.sql(...run(index, query.split(';')));
-      if (rows instanceof RegExp) assert.match(found.join(' | '), rows);
-      else assert.equal(found.join(' | '), rows, query);
+    before(async () => {
+      for (const [index, { history }] of CASES.entries())
+        for (const { mistake, good } of history)
+          if (mistake) gtids.push(await scene.mistake(...run(index, mistake)));
+          else await scene.sql(...run(index, good));
+      await note('before');
+      await using job = await scene.undo(gtids, EXCLUDED);
+      plan = await job.plan();
+      await note('planned');
+      result = await job.confirm({ skipsConflicts: true });
+      conflicts = await job.conflicts();
+    });
+
+    test('undo changes nothing until its plan is confirmed, and then does what the plan says', () => {
+      assert.equal(executed.planned, executed.before);
+      assert.deepEqual(result.tables, plan.tables);
+      assert.equal(plan.committed, '');
+    });
+
+    async function check(
+      index: number,
+      { checks, conflicts: expected = [], statements }: Case,
+    ): Promise<void> {
+      const database = `case${index}`;
+      const own = conflicts.filter((one) => one.database === database);
+      assert.deepEqual(
+        own.map(({ table, conflict, key }) => `${table} ${Object.values(key)} ${conflict}`).sort(),
+        expected,
+      );
+      const printed = result.statements.filter((statement) => statement.includes(`\`${database}\``));
+      assert.equal(printed.length, statements ?? 0, printed.join('\n'));
+      await scene.sql(...printed);
+      for (const [query, rows] of checks) {
+        const found = await scene.sql(...run(index, query.split(';')));
+        if (rows instanceof RegExp) assert.match(found.join(' | '), rows);
+        else assert.equal(found.join(' | '), rows, query);
+      }
     }
-  }
-  for (const [index, one] of CASES.entries()) test(`undo ${one.title}`, () => check(index, one));
+    for (const [index, one] of CASES.entries()) test(`undo ${one.title}`, () => check(index, one));
 
-  test('undo reports the old values of a row that it has skipped', () => {
-    const { key, columns, before } = conflicts.find(({ database }) => database === 'case0') ?? assert.fail();
-    assert.deepEqual([key, columns, before?.name], [{ id: '2' }, ['name'], 'bob']);
-  });
+    test('undo reports the old values of a row that it has skipped', () => {
+      const { key, columns, before } =
+        conflicts.find(({ database }) => database === 'case0') ?? assert.fail();
+      assert.deepEqual([key, columns, before?.name], [{ id: '2' }, ['name'], 'bob']);
+    });
 
-  test('undo leaves no table of its own behind, and the same command again changes nothing', async () => {
-    assert.deepEqual(
-      await scene.sql(
-        "SELECT TABLE_NAME FROM information_schema.TABLES WHERE TABLE_NAME LIKE '%undo\\_%' AND TABLE_SCHEMA LIKE 'case%'",
-      ),
-      [],
-    );
-    await using again = await scene.undo(gtids, EXCLUDED);
-    const { hasWork, committed } = await again.plan();
-    assert.deepEqual([hasWork, committed], [false, result.committed]);
+    test('undo leaves no table of its own behind, and the same command again changes nothing', async () => {
+      assert.deepEqual(
+        await scene.sql(
+          "SELECT TABLE_NAME FROM information_schema.TABLES WHERE TABLE_NAME LIKE '%undo\\_%' AND TABLE_SCHEMA LIKE 'case%'",
+        ),
+        [],
+      );
+      await using again = await scene.undo(gtids, EXCLUDED);
+      const { hasWork, committed } = await again.plan();
+      assert.deepEqual([hasWork, committed], [false, result.committed]);
+    });
   });
 
   test('undo stops at a conflict that arises after its plan, and its own transaction can be undone in turn', async () => {
@@ -96,8 +106,14 @@ describe('undo', { skip: noMysqld || without('undo', '8.0.23') }, () => {
     {
       await using job = await scene.undo([mistake]);
       await job.plan();
-      await scene.sql('UPDATE turn.t SET n = 7 WHERE id = 2');
-      await assert.rejects(job.confirm(), { hasConflicts: true });
+      // The client commits only once the undo has reached its row, so a read without a lock would miss it.
+      const client = await scene.connect();
+      for (const statement of ['BEGIN', 'UPDATE turn.t SET n = 7 WHERE id = 2'])
+        await client.query(statement);
+      await job.answer();
+      await scene.waitForLockWait();
+      await client.query('COMMIT').finally(() => client.destroy());
+      await assert.rejects(job.line('result'), { hasConflicts: true });
       assert.equal(await rows(), '0,7');
     }
     await using job = await scene.undo([mistake]);

@@ -37,6 +37,7 @@ import { shutdown } from './areas/shutdown.ts';
 import { sleep } from './areas/sleep.ts';
 import { starts } from './areas/starts.ts';
 import { tenants } from './areas/tenants.ts';
+import { undo } from './areas/undo.ts';
 import { unlogged } from './areas/unlogged.ts';
 import { unsafe } from './areas/unsafe.ts';
 import { users } from './areas/users.ts';
@@ -77,6 +78,7 @@ export const guards: readonly Guard[] = [
   ...binlog,
   ...pointInTime,
   ...archive,
+  ...undo,
   ...unsafe,
   ...unlogged,
   ...healing,

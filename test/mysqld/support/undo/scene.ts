@@ -5,6 +5,7 @@ import type { UndoTable } from '../../../../src/api/undo.ts';
 import { serveStore } from '../../../../src/dev/fakes/store/index.ts';
 import { newTimeline } from '../../../../src/mysql/group/timeline-marker-gtids.ts';
 import { EMPTY, formatGtidSet, subtract } from '../../../../src/mysql/gtid.ts';
+import { eventually } from '../../../support/eventually.ts';
 import { Bucket } from '../bucket.ts';
 import { executedOn } from '../content.ts';
 import { joinGroup, signal, writable } from '../defaults.ts';
@@ -68,6 +69,12 @@ export class Scene implements AsyncDisposable {
 
   connect(): Promise<Connection> {
     return this.primary.connect();
+  }
+
+  /** Waits until a transaction on the primary waits for a row lock. */
+  async waitForLockWait(): Promise<void> {
+    const waits = () => this.sql('SELECT 1 FROM performance_schema.data_lock_waits');
+    await eventually('a transaction waits for a lock', 120, async () => (await waits()).length > 0);
   }
 
   async undo(gtids: readonly string[], excluded: readonly UndoTable[] = []): Promise<UndoJob> {
