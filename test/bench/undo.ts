@@ -8,6 +8,8 @@ import { INSTALLED } from '../mysqld/support/installation.ts';
 import { programOf } from '../mysqld/support/job.ts';
 import type { Pod } from '../mysqld/support/pod.ts';
 import { Scene } from '../mysqld/support/undo/scene.ts';
+import { temporaryFolder } from '../support/folder.ts';
+import { useProgramBundles } from '../support/test-bundles.ts';
 
 const HELP = `npm run bench:undo -- [options]
 
@@ -110,6 +112,9 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   if (sizes.some((rows) => rows >= total))
     throw new Misused(`--rows must be below ${total}, or raise --megabytes`);
   console.log(`MySQL ${INSTALLED?.version}`);
+  // From source, the program's memory would include the compiler that strips its types.
+  using bundles = temporaryFolder();
+  await useProgramBundles(bundles.path);
   const machine = await Machine.onDisk();
   machine.settings = JOB_OF_2_GI;
   await using scene = await Scene.create(1, machine);

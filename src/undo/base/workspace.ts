@@ -50,6 +50,8 @@ export class Workspace {
     const workspace = new Workspace(db, folder, say);
     await prepareTarget(db);
     await db.run('SET GLOBAL read_only = OFF');
+    // The copy needs no redo log, because the Job restores it again after a crash.
+    await db.run('ALTER INSTANCE DISABLE INNODB REDO_LOG');
     await db.run(
       "SET sql_log_bin = OFF, transaction_isolation = 'READ-COMMITTED', information_schema_stats_expiry = 0",
     );
