@@ -6,7 +6,7 @@ import { doubtOf } from '../../test/support/resync-reason.ts';
 import { aStage, isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
 import { deleteObject, editObject } from '../../test/support/user-actions.ts';
 import type { MysqlSpec } from '../api/mysql.ts';
-import { ANNOTATION, API_VERSION, KIND, LABEL } from '../api/object-names-labels-and-ports.ts';
+import { ANNOTATION, API_VERSION, jobSelector, KIND, LABEL } from '../api/object-names-labels-and-ports.ts';
 import { archive } from '../backup/archiver/run.ts';
 import { archiverStatusOn } from '../backup/status/archiver-status.ts';
 import { simulatedArchiverPorts } from '../dev/fakes/archiver-binlog-source.ts';
@@ -364,7 +364,7 @@ test('an idle Mysql stays awake while an undo has a pod, whose logins do not cou
     backup: { store: { bucket: 'backups', credentialsSecret: 's3' }, continuous: false },
   });
   await until(stage, () => condition(stage, 'Protected')?.status === 'True');
-  const metadata = { ...REF, name: 'undo', labels: { [LABEL.jobOf]: REF.name, [LABEL.job]: 'undo' } };
+  const metadata = { ...REF, name: 'undo', labels: { ...jobSelector(REF.name), [LABEL.job]: 'undo' } };
   apply({ kind: 'Pod', metadata, spec: { containers: [{ name: 'undo', image: 'operator:1' }] } });
   assert.deepEqual([await rest(stage), keptAwakeBy(stage)], ['Healthy', ['an undo is running']]);
   deleteObject(stage.cluster, 'v1', 'Pod', metadata, 0);

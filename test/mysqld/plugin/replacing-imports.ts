@@ -65,21 +65,21 @@ export function testReplacingImports(
   });
 
   test('an import keeps the IDs that a client takes while the DROP TABLE waits for its transaction', async (context) => {
-    await createUsed('busy', 't');
+    await createUsed('written', 't');
     const client = await createConnection({ socketPath: `${server().folder}/sock`, user: 'root' });
     context.after(() => client.destroy());
     await client.query('BEGIN');
-    await client.query('INSERT INTO busy.t VALUES (60)');
-    const run = load('busy', dumped(`DROP TABLE t; CREATE TABLE t ${COUNTED};`));
+    await client.query('INSERT INTO written.t VALUES (60)');
+    const run = load('written', dumped(`DROP TABLE t; CREATE TABLE t ${COUNTED};`));
     await eventually('the import waits', 60, async () =>
       (await server().sql('SHOW PROCESSLIST')).some(
         ({ State }) => State === 'Waiting for table metadata lock',
       ),
     );
-    await client.query('INSERT INTO busy.t VALUES (70)');
+    await client.query('INSERT INTO written.t VALUES (70)');
     await client.query('COMMIT');
     await exits(0, run);
-    assert.equal(await nextId('busy.t'), 71);
+    assert.equal(await nextId('written.t'), 71);
   });
 
   test('after an import has failed between DROP DATABASE and CREATE TABLE, the next one restores the AUTO_INCREMENT counter', async () => {
