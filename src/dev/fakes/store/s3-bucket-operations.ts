@@ -40,8 +40,7 @@ export class Bucket {
   async handle(call: Call): Promise<Reply> {
     const { method, key, query } = call;
     const upload = query.get('uploadId');
-    if (upload !== null && this.#uploads.get(upload)?.key !== key)
-      throw new S3Error(404, 'NoSuchUpload', 'The specified multipart upload does not exist.');
+    this.#assertUploadExists(call);
     const does = key ? `${method} object` : `${method} bucket`;
     switch (`${does}${query.has('uploads') ? ' uploads' : ''}${upload === null ? '' : ' upload'}`) {
       case 'GET bucket':
@@ -69,13 +68,23 @@ export class Bucket {
     }
   }
 
-  async #put(name: string, { headers, body }: Call): Promise<Reply> {
+  #assertUploadExists({ key, query }: Call): void {
+    const upload = query.get('uploadId');
+    if (upload !== null && this.#uploads.get(upload)?.key !== key)
+      throw new S3Error(404, 'NoSuchUpload', 'The specified multipart upload does not exist.');
+  }
+
+  async #put(name: string, call: Call): Promise<Reply> {
+    const { headers, body } = call;
     const md5 = createHash('md5');
+    const assertUploadExists = (): void => this.#assertUploadExists(call);
     const hashed = async function* () {
       for await (const chunk of body) {
         md5.update(chunk);
         yield chunk;
       }
+      // An upload can be aborted while its part is still arriving, and nothing would remove that part.
+      assertUploadExists();
       const wanted = headers['content-md5'];
       if (wanted !== undefined && wanted !== md5.digest('base64'))
         throw new S3Error(400, 'BadDigest', 'The Content-MD5 you specified did not match what we received.');
