@@ -8,7 +8,7 @@ import { CannotUndo, type UndoSession } from '../base/session.ts';
 import { columnsNamed, namesOf, readShape, type TableShape } from '../base/table-shape.ts';
 import type { Workspace } from '../base/workspace.ts';
 import type { Journal } from '../merge/journal.ts';
-import { conditionsFor } from '../merge/live-rows.ts';
+import { conditionsFor, SELECT_BY_INDEX } from '../merge/live-rows.ts';
 import { tableNamed, type WorkingTables } from '../merge/working-tables.ts';
 
 /** Row events name columns only by their place. The transaction's locks keep any DDL out from now on. */
@@ -79,7 +79,11 @@ export async function assertNoOrphans(
     const children = tableNamed(tables, child)?.location() ?? child;
     const from = `${own.live} AS v WHERE NOT EXISTS (SELECT 1 FROM ${own.merged} AS m WHERE ${matches('m', columns, 'v')})`;
     for await (const condition of conditionsFor(workspace, { columns, from }, referring, own.batchRows))
-      if (await primary.number(`SELECT 1 FROM ${quoteTable(children)} WHERE ${condition} LIMIT 1 FOR SHARE`))
+      if (
+        await primary.number(
+          `${SELECT_BY_INDEX} 1 FROM ${quoteTable(children)} AS t WHERE ${condition} LIMIT 1 FOR SHARE`,
+        )
+      )
         throw new Retryable(`a new row of ${shownTable(child)} refers to a row that the undo would remove`);
   }
 }

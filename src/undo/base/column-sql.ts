@@ -1,8 +1,7 @@
 /** Builds the SQL that compares, reads and writes values exactly, whatever their type and collation. */
 import { type Column, exactFloat, isFloat } from '../../mysql/sql/catalog.ts';
 import { quoteBytes, quoteName } from '../../mysql/sql/quote.ts';
-import { type Bytes, textOf } from '../../seed/copy/raw-bytes-session.ts';
-import { CannotUndo } from './session.ts';
+import type { Bytes } from '../../seed/copy/raw-bytes-session.ts';
 import type { KeyPart } from './table-shape.ts';
 
 type Named = { readonly name: string };
@@ -42,29 +41,10 @@ export function literalOf(column: Column, value: Bytes | null | undefined): stri
   return isFloat(column.type) && !value.includes('e') ? `${value}e0` : value;
 }
 
-/** Matches a UTF-16 surrogate in UTF-8, as old Java clients have stored emoji. */
-const SURROGATE = /(\xed[\xa0-\xbf][\x80-\xbf])/;
-
-/** MySQL refuses surrogates in a UTF-8 literal, but still converts them from UCS-2. */
-function stringLiteralOf(
+const stringLiteralOf = (
   { type, charset = type === 'json' ? 'utf8mb4' : 'binary' }: Column,
   value: Bytes,
-): string {
-  if (!charset.startsWith('utf8') || !SURROGATE.test(value))
-    return `_${charset} ${quoteBytes(value, 'latin1')}`;
-  const points = value
-    .split(SURROGATE)
-    .flatMap((piece, at) =>
-      at % 2 === 0
-        ? Array.from(textOf(piece), (character) => character.codePointAt(0) ?? 0)
-        : 0xd000 | ((piece.charCodeAt(1) & 0x3f) << 6) | (piece.charCodeAt(2) & 0x3f),
-    );
-  if (points.some((point) => point > 0xffff))
-    throw new CannotUndo(
-      'a text has both surrogates and characters beyond U+FFFF, which MySQL cannot be sent',
-    );
-  return `_ucs2 x'${points.map((point) => point.toString(16).padStart(4, '0')).join('')}'`;
-}
+): string => `_${charset} ${quoteBytes(value, 'latin1')}`;
 
 const bytesIn = (expression: string): string => `CAST(${expression} AS BINARY)`;
 const reparsed = (json: string): string => `CAST(CAST(${json} AS CHAR) AS JSON)`;

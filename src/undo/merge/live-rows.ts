@@ -13,6 +13,7 @@ import {
 } from '../base/column-sql.ts';
 import type { UndoSession } from '../base/session.ts';
 import { plainColumns } from '../base/table-shape.ts';
+import { hasInvalidText, InvalidText } from '../base/valid-text.ts';
 import { ROW, type Workspace } from '../base/workspace.ts';
 import { INEXACT, rowsInBatch, type WorkingTables } from './working-tables.ts';
 
@@ -21,6 +22,12 @@ export interface Values {
   readonly columns: readonly Column[];
   readonly from: string;
 }
+
+/**
+ * The start of a query on the primary's table `t`. Without the hint, MySQL may scan a table for a long list
+ * of keys, and would then wait for the locks of rows that the undo does not need.
+ */
+export const SELECT_BY_INDEX = 'SELECT /*+ INDEX(t) */';
 
 const tupleOf = (columns: readonly Column[], row: Rows[number]): string =>
   `(${columns.map((column, at) => literalOf(column, row[at]))})`;
@@ -76,14 +83,15 @@ export class LiveRows {
     const plain = plainColumns(shape);
     const columns = plain.filter(({ name }) => !table.absentColumns().includes(name));
     const known = await db.number(`SELECT MAX(${ROW}) FROM ${live}`);
-    const select = `SELECT ${columns.map((column) => textOfValue('', column))}, ${hasInexactJson(columns)}`;
+    const select = `${SELECT_BY_INDEX} ${columns.map((column) => textOfValue('', column))}, ${hasInexactJson(columns)}`;
     const locking = this.#locks ? `FOR ${lock}` : '';
     for await (const condition of conditionsFor(this.#workspace, values, names, batchRows)) {
-      const from = `FROM ${quoteTable(location)} WHERE ${condition}`;
+      const from = `FROM ${quoteTable(location)} AS t WHERE ${condition}`;
       // The rows may have grown since the mistake, or be parents and children of any size and number.
-      const [[total, largest] = []] = await this.#primary.run(
-        `SELECT COUNT(*), MAX(${loggedBytes('', columns)}) ${from} ${locking}`,
+      const [[total, largest, isInvalid] = []] = await this.#primary.run(
+        `${SELECT_BY_INDEX} COUNT(*), MAX(${loggedBytes('', columns)}), MAX(${hasInvalidText('', columns)}) ${from} ${locking}`,
       );
+      if (Number(isInvalid)) throw new InvalidText(shape);
       // A page has room for one more row than a batch of keys finds, so that one that is not full is the
       // last.
       const page = rowsInBatch(shape, Number(largest)) + 1;
@@ -121,7 +129,7 @@ export class LiveRows {
     for await (const condition of conditionsFor(this.#workspace, values, names, LOOKUP_ROWS)) {
       const rows = await this.#primary
         .queryBytes(
-          `SELECT DISTINCT ${columns.map((column) => textOfValue('', column))} FROM ${quoteTable(table)} WHERE ${condition} ${this.#locks ? 'FOR SHARE' : ''}`,
+          `${SELECT_BY_INDEX} DISTINCT ${columns.map((column) => textOfValue('', column))} FROM ${quoteTable(table)} AS t WHERE ${condition} ${this.#locks ? 'FOR SHARE' : ''}`,
         )
         .catch((error: unknown) => (isMissing(error) ? [] : Promise.reject(error)));
       if (rows.length > 0)

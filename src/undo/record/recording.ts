@@ -5,7 +5,14 @@ import type { Bytes } from '../../seed/copy/raw-bytes-session.ts';
 import type { StoredObject } from '../../seed/copy/read-stored-objects.ts';
 import { copiesOf, indexOn, listOf, matches } from '../base/column-sql.ts';
 import { CannotUndo } from '../base/session.ts';
-import type { ForeignKey, ShapedColumn, TableShape } from '../base/table-shape.ts';
+import {
+  columnsNamed,
+  type ForeignKey,
+  namesOf,
+  type ShapedColumn,
+  type TableShape,
+} from '../base/table-shape.ts';
+import { hasInvalidText, InvalidText } from '../base/valid-text.ts';
 import { ID, type Workspace } from '../base/workspace.ts';
 
 /** A working table with rows in the types that their table had at the time, each under its ID. */
@@ -104,6 +111,7 @@ export class Recording {
 
   /** Gives each row of the alias `t` a new ID, in the order of its key. `from` is the FROM clause. */
   async numberRows(shape: TableShape, from: string): Promise<NumberedRows> {
+    await this.#assertValidText(shape, columnsNamed(shape, namesOf(shape.key)), from);
     const ids = this.workspace.newName('ids');
     const firstId = this.#lastId + 1;
     const key = listOf('t', shape.key);
@@ -116,11 +124,18 @@ export class Recording {
   }
 
   /** Copies rows of the alias `t`, and returns their number. `from` is the FROM clause. */
-  copyRows({ table, shape }: RowCopies, id: string, from: string): Promise<number> {
+  async copyRows({ table, shape }: RowCopies, id: string, from: string): Promise<number> {
     const columns = storedColumns(shape);
+    await this.#assertValidText(shape, columns, from);
     return this.workspace.db.change(
       `INSERT INTO ${table} (${ID}, ${listOf('', columns)}) SELECT ${id}, ${copiesOf('t', columns)} FROM ${from}`,
     );
+  }
+
+  async #assertValidText(table: TableName, columns: readonly ShapedColumn[], from: string): Promise<void> {
+    if (!columns.some(({ charset }) => charset)) return;
+    if (await this.workspace.db.number(`SELECT MAX(${hasInvalidText('t', columns)}) FROM ${from}`))
+      throw new InvalidText(table);
   }
 }
 

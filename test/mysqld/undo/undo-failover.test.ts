@@ -6,6 +6,7 @@ import { eventually } from '../../support/eventually.ts';
 import { caughtUp } from '../support/content.ts';
 import { select } from '../support/defaults.ts';
 import { noMysqld, without } from '../support/installation.ts';
+import type { UndoJob } from '../support/undo/job.ts';
 import { Scene } from '../support/undo/scene.ts';
 
 const PARENTS = 200;
@@ -101,21 +102,21 @@ test('an undo in parts goes on after an eviction and a failover, applies nothing
       await holder.query(statement);
     return holder;
   };
-  const waitsForLock = () =>
+  const waitsForLock = ({ pod }: UndoJob) =>
     eventually(
       'the undo waits',
       120,
       async () =>
         Number(await select(scene.primary, 'SELECT COUNT(*) FROM performance_schema.data_lock_waits')) > 0 &&
         (await count('children')) > 0,
-    );
+    ).catch((error) => assert.fail(`${error}\n${pod.log}`));
   try {
     {
       await using evicted = await scene.undo([mistake]);
       assert.equal((await evicted.plan()).split?.limit, LIMIT);
       const holder = await holdAt(PARENTS / 2);
       await evicted.answer({ splitsTransactions: true });
-      await waitsForLock();
+      await waitsForLock(evicted);
       await evicted[Symbol.asyncDispose]();
       holder.destroy();
     }
@@ -134,7 +135,7 @@ test('an undo in parts goes on after an eviction and a failover, applies nothing
     assert.equal(tables.find(({ table }) => table === 'children')?.putBack, missing);
     const holder = await holdAt(1);
     await job.answer({ splitsTransactions: true });
-    await waitsForLock();
+    await waitsForLock(job);
     const [lost, ...others] = scene.members;
     await lost?.kill();
     holder.destroy();

@@ -13,7 +13,11 @@ import { Twins } from '../support/undo/twins.ts';
 
 const HISTORIES = Number(process.env.HISTORIES ?? 10);
 const AT_ONCE = 25;
-const TYPES = columnTypes(['utf8mb4', 'latin1', 'utf16', 'sjis'], atLeast('9.0.0'));
+/** The values leave out surrogates, which an undo refuses. */
+const TYPES = columnTypes(['utf8mb4', 'latin1', 'utf16', 'sjis'], atLeast('9.0.0')).map((type) => ({
+  ...type,
+  edges: type.edges.filter((value) => !value.startsWith('_ucs2')),
+}));
 /** Ten histories together use every type. */
 const TYPES_IN_ONE = Math.ceil(TYPES.length / 10);
 

@@ -178,6 +178,16 @@ describe('undo', { skip: noMysqld || without('undo', '8.0.23') }, () => {
     await assert.rejects(job.plan(), /`s` of narrow.t has been altered since/);
   });
 
+  test('undo refuses a row with surrogates in its text, which MySQL would cut short', async () => {
+    await scene.sql(
+      'CREATE DATABASE java',
+      'CREATE TABLE java.t (id INT PRIMARY KEY, s VARCHAR(9))',
+      "INSERT INTO java.t VALUES (1, _ucs2 x'0061d83dde00')",
+    );
+    await using job = await scene.undo([await scene.mistake('DELETE FROM java.t')]);
+    await assert.rejects(job.plan(), /java.t has text that is not valid in its character set/);
+  });
+
   test('undo prints the reverse of renames, which gives the tables and columns their names back', async () => {
     await scene.sql(
       'CREATE DATABASE names',

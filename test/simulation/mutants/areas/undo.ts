@@ -89,6 +89,15 @@ export const undo: readonly Guard[] = [
     testPattern: 'can no longer hold',
   },
   {
+    name: 'undo-valid-text',
+    against: 'an undo puts back a text that MySQL has cut short at an invalid character',
+    file: 'src/undo/record/recording.ts',
+    find: 'throw new InvalidText(table);',
+    replace: 'return;',
+    killers,
+    testPattern: 'with surrogates in its text',
+  },
+  {
     name: 'undo-same-table',
     against: "an undo writes to another table that has since got the name of the mistake's table",
     file: 'src/undo/base/classify-mistakes.ts',
