@@ -134,7 +134,11 @@ class UndoRun {
     const rename = mistakes.find(({ kind }) => kind === 'rename');
     if (rename) throw new Permanent(`${rename.gtid} is a rename, which can only be undone by itself`);
     if (this.#own.hasBegun(executed, 'whole') && !this.#own.hasBegun(executed, 'definitions'))
-      return withoutWork({ notes: ['An earlier run has undone these transactions.'] });
+      return withoutWork({
+        notes: [
+          'An earlier run has undone these transactions, and an undo runs only once. If that run was undone in turn, undo the undo that did so.',
+        ],
+      });
 
     const findLaterDdl = async (): Promise<HistoryEntry[]> =>
       (await findDdlSince(this.#job, mistakes[0]?.time ?? '')).filter(

@@ -28,6 +28,7 @@ export async function findTargets(
   laterDdl: readonly HistoryEntry[],
 ): Promise<UndoTarget[]> {
   await assertSameOwners(primary, recording);
+  await definitions.findPresentDatabases(primary);
   const targets: UndoTarget[] = [];
   for (const steps of Map.groupBy(recording.rows, ({ before }) => quoteTable(before.shape)).values()) {
     const [first] = steps;

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { describe, test } from 'node:test';
 import { ANNOTATION, API_VERSION, KIND } from '../../src/api/object-names-labels-and-ports.ts';
@@ -30,7 +30,7 @@ const plan: UndoPlan = {
 };
 const conflicting: UndoPlan = { ...plan, tables: [{ ...orders, conflicts: { changed: 1 } }] };
 const result = { ...plan, committed: OWN };
-const ROWS = '{"key":{"id":"1"}}\n';
+const ROWS = '{"database":"shop","key":{"id":"1"}}\n';
 const PLAIN = { skipsConflicts: false, splitsTransactions: false };
 
 const until = (what: string, holds: () => boolean) => eventually(what, 60, async () => holds());
@@ -58,16 +58,19 @@ describe('kubectl mysql undo', { skip: requiresKubectl(), concurrency: 2 }, () =
     assert.deepEqual([at.answers, at.jobs(), at.events()], [[], [], []]);
   });
 
-  test('conflicts stop kubectl mysql undo --yes with exit code 3, and --conflicts saves their rows in a private file that is never overwritten', async (context) => {
+  test('conflicts stop kubectl mysql undo --yes with exit code 3, and --conflicts saves their rows in a private file without losing an earlier one', async (context) => {
     const at = await anUndoStage(context, { start: [{ plan: conflicting }], conflicts: ROWS });
     using folder = temporaryFolder();
     const file = join(folder.path, 'rows');
     await exits(3, at.undo('--yes', '--conflicts', file), /with --skip-conflicts\.\n.*rows has the keys/);
     assert.deepEqual([at.answers, at.jobs()], [[], []]);
-    await exits(1, at.undo('--yes', '--conflicts', file), /rows exists/);
+    await exits(3, at.undo('--yes', '--conflicts', file), /rows has the keys/);
+    writeFileSync(join(folder.path, 'other'), 'my notes');
+    await exits(1, at.undo('--yes', '--conflicts', join(folder.path, 'other')), /other exists/);
+    assert.equal(readFileSync(`${file}.1`, 'utf8'), ROWS);
     assert.deepEqual(
       [readFileSync(file, 'utf8'), statSync(file).mode & 0o777, readdirSync(folder.path)],
-      [ROWS, 0o600, ['rows']],
+      [ROWS, 0o600, ['other', 'rows', 'rows.1']],
     );
   });
 

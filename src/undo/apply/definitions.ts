@@ -32,6 +32,7 @@ type Work = (primary: UndoSession) => Promise<unknown>;
 
 /** Leaves a database, column, view, routine or event as it is if somebody has created it again. */
 const UNLESS_PRESENT = { errors: [1007, 1060, 1050, 1304, 1537], run: commitNothing };
+const ER_BAD_DB = 1049;
 /** The errors for an ALTER TABLE that cannot be instant. */
 const NOT_INSTANT = [1845, 1846, 4092];
 const NAME = `(?:${QUOTED_NAME}|"(?:[^"]|"")*")`;
@@ -39,7 +40,9 @@ const PARENT = new RegExp(
   `^((?:${QUOTED_NAME}|[^\`])*? REFERENCES )(?:(${QUOTED_NAME})\\.)?(${QUOTED_NAME})`,
 );
 const TRIGGER_TABLE = new RegExp(`^(.*?TRIGGER ${NAME} \\w+ \\w+ ON )${NAME}`, 's');
-const EVENT_STATUS = new RegExp(`^((?:${NAME}|'[^']*'|[^\`"'])*? ON COMPLETION (?:NOT )?PRESERVE )ENABLE`);
+const EVENT_STATUS = new RegExp(
+  `^((?:${NAME}|'[^']*'|[^\`"'])*? ON COMPLETION (?:NOT )?PRESERVE )(?:ENABLE|DISABLE ON \\w+)`,
+);
 
 export class Definitions {
   readonly #recording: Recording;
@@ -47,6 +50,8 @@ export class Definitions {
   readonly #statements: Statement[];
   /** The subject of the statement that gives all tables their names. */
   readonly #renaming = {};
+  /** The definitions of the dropped databases that somebody else has created again. */
+  readonly #present = new Map<string, Bytes>();
   /** The primary's GTID set, which tells which statements have run. */
   executed: GtidSet = EMPTY;
   /** Names the views that could not be created, as when they had been invalid before. */
@@ -123,7 +128,7 @@ export class Definitions {
   get descriptions(): string[] {
     const { databases, tables, columns, objects } = this.#recording;
     return [
-      ...databases.map(({ name }) => `the database ${shownName(name)}`),
+      ...databases.flatMap(({ name }) => (this.#present.has(name) ? [] : `the database ${shownName(name)}`)),
       ...tables.flatMap(({ shape, triggers }) => [
         `the table ${shownTable(shape)}`,
         ...triggers.map(describeStoredObject),
@@ -133,11 +138,29 @@ export class Definitions {
     ];
   }
 
-  /** The statements that enable the scheduled events, which are created disabled. */
+  /** The statements that give a database its former defaults, and enable the events, which are created disabled. */
   get statementsForUser(): string[] {
-    return this.#recording.objects
-      .filter(({ kind, statement }) => kind === 'EVENT' && EVENT_STATUS.test(statement))
-      .map((event) => `ALTER DEFINER = ${accountOf(event)} EVENT ${quoteTable(event)} ENABLE;`);
+    const { databases, enabledEvents } = this.#recording;
+    return [
+      ...databases
+        .filter(({ name, statement }) => (this.#present.get(name) ?? statement) !== statement)
+        .map(({ statement }) => `${textOf(statement).replace(/^CREATE/, 'ALTER')};`),
+      ...Array.from(
+        enabledEvents,
+        (event) => `ALTER DEFINER = ${accountOf(event)} EVENT ${quoteTable(event)} ENABLE;`,
+      ),
+    ];
+  }
+
+  /** Finds the dropped databases that exist again. The operator creates those of its specs within seconds. */
+  async findPresentDatabases(primary: UndoSession): Promise<void> {
+    for (const database of this.#recording.databases) {
+      const [[, statement] = []] = await primary
+        .queryBytes(`SHOW CREATE DATABASE ${quoteName(database.name)}`)
+        .catch((error: unknown) => (serverError(error) === ER_BAD_DB ? [] : Promise.reject(error)));
+      if (statement && (statement !== database.statement || !this.isCreated(database)))
+        this.#present.set(database.name, statement);
+    }
   }
 
   /** Runs the statements that precede the rows, or those that follow them. */

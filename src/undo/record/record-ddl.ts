@@ -1,5 +1,6 @@
 /** Records what TRUNCATE and the DROP statements are about to remove: definitions and rows. */
 import { isMissing, OWNERS } from '../../mysql/accounts/tenant-owners-table.ts';
+import { EVENT_FINGERPRINT, EVENT_RECORD, FIND_EVENT_RECORD } from '../../mysql/enabled-events-table-sql.ts';
 import { listTables, quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
 import { QUOTED_NAME } from '../../mysql/sql/lexer.ts';
 import { autoIncrementOf, itemsOf } from '../../mysql/sql/parse-show-create-table.ts';
@@ -80,6 +81,18 @@ const dropTables: Recorder = async (recording, step, tables) => {
   return completions;
 };
 
+/** A replica stores every event as disabled, so the restored copy mostly knows them from the agent's record. */
+async function enabledEventsIn(db: UndoSession, database: string): Promise<string[]> {
+  const hasRecord = (await db.run(FIND_EVENT_RECORD)).length > 0;
+  const isRecorded = hasRecord
+    ? `${EVENT_FINGERPRINT} IN (SELECT fingerprint FROM ${EVENT_RECORD})`
+    : 'FALSE';
+  const rows = await db.run(
+    `SELECT EVENT_NAME FROM information_schema.EVENTS WHERE EVENT_SCHEMA = ${quoteText(database)} AND (STATUS = 'ENABLED' OR ${isRecorded})`,
+  );
+  return rows.map(([name]) => String(name));
+}
+
 const dropDatabase: Recorder = async (recording, step, [{ schema } = { schema: '' }]) => {
   const { db } = recording.workspace;
   const [[name] = []] = await db.run(
@@ -89,7 +102,11 @@ const dropDatabase: Recorder = async (recording, step, [{ schema } = { schema: '
   const [[, statement] = []] = await db.queryBytes(`SHOW CREATE DATABASE ${quoteName(name)}`);
   recording.databases.push({ name, statement: statement ?? '' });
   recording.owners.set(name, await ownerOf(db, name));
-  recording.objects.push(...(await readStoredObjectsIn(db, name)).filter(({ kind }) => kind !== 'TRIGGER'));
+  const objects = (await readStoredObjectsIn(db, name)).filter(({ kind }) => kind !== 'TRIGGER');
+  recording.objects.push(...objects);
+  const enabled = await enabledEventsIn(db, name);
+  for (const one of objects)
+    if (one.kind === 'EVENT' && enabled.includes(one.name)) recording.enabledEvents.add(one);
   return dropTables(recording, step, await listTables(db, { schema: name }));
 };
 

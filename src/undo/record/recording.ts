@@ -65,6 +65,8 @@ export class Recording {
   readonly columns: DroppedColumn[] = [];
   /** The routines, views and events of the dropped databases. */
   readonly objects: StoredObject[] = [];
+  /** Those of the events that were enabled. */
+  readonly enabledEvents = new Set<StoredObject>();
   /** The namespace of the tenant that owned each database of a dropped table, or '' if none did. */
   readonly owners = new Map<string, string>();
   /** The statements that the user has to run afterwards. */

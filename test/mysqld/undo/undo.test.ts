@@ -36,11 +36,16 @@ describe('undo', { skip: noMysqld || without('undo', '8.0.23') }, () => {
       executed[moment] = formatGtidSet(await executedOn(scene.primary));
     };
 
+    async function play(index: number, { history }: Case): Promise<void> {
+      for (const { mistake, good, afterwards } of history) {
+        if (mistake) gtids.push(await scene.mistake(...run(index, mistake)));
+        else await scene.sql(...run(index, good));
+        if (afterwards) await scene.sql(afterwards(`case${index}`));
+      }
+    }
+
     before(async () => {
-      for (const [index, { history }] of CASES.entries())
-        for (const { mistake, good } of history)
-          if (mistake) gtids.push(await scene.mistake(...run(index, mistake)));
-          else await scene.sql(...run(index, good));
+      for (const [index, one] of CASES.entries()) await play(index, one);
       await note('before');
       await using job = await scene.undo(gtids, EXCLUDED);
       plan = await job.plan();

@@ -1,10 +1,20 @@
 /** Mistakes that people make, each with the later writes, and the data that must be there after the undo. */
+import {
+  CREATE_EVENT_RECORD,
+  EVENT_FINGERPRINT,
+  EVENT_RECORD,
+} from '../../../../src/mysql/enabled-events-table-sql.ts';
 
 export interface Case {
   /** What the undo does, as the rest of a sentence. */
   readonly title: string;
   readonly given: readonly string[];
-  readonly history: readonly { readonly mistake?: readonly string[]; readonly good?: readonly string[] }[];
+  readonly history: readonly {
+    readonly mistake?: readonly string[];
+    readonly good?: readonly string[];
+    /** Returns a good statement that follows the mistake, and does not need the case's database to exist. */
+    readonly afterwards?: (database: string) => string;
+  }[];
   readonly excluded?: readonly string[];
   /** The expected conflicts, sorted, each as table, key and reason. */
   readonly conflicts?: readonly string[];
@@ -327,6 +337,33 @@ export const CASES: readonly Case[] = [
         'ENABLED,1',
       ],
       ['DELETE FROM users WHERE id = 2; SELECT COUNT(*) FROM orders', '1'],
+    ],
+  },
+  {
+    title:
+      'prints the statements for the enabled events and the defaults of a database that was created again',
+    given: USERS,
+    history: [
+      good(
+        "CREATE EVENT running ON SCHEDULE EVERY 1 DAY STARTS '2037-01-01' DO DELETE FROM users",
+        "CREATE EVENT stopped ON SCHEDULE EVERY 1 DAY STARTS '2037-01-01' DISABLE DO DELETE FROM users",
+        // This is what the primary's agent does.
+        ...CREATE_EVENT_RECORD.split(';'),
+        `INSERT IGNORE INTO ${EVENT_RECORD} SELECT ${EVENT_FINGERPRINT} FROM information_schema.EVENTS WHERE EVENT_NAME = 'running'`,
+      ),
+      {
+        mistake: ["SET @drop = CONCAT('DROP DATABASE ', DATABASE())", 'PREPARE s FROM @drop', 'EXECUTE s'],
+        afterwards: (database) => `CREATE DATABASE ${database} COLLATE latin1_bin`,
+      },
+    ],
+    statements: 2,
+    checks: [
+      ALL_USERS,
+      ['SELECT @@collation_database', 'utf8mb4_unicode_ci'],
+      [
+        'SELECT EVENT_NAME, STATUS FROM information_schema.EVENTS WHERE EVENT_SCHEMA = DATABASE() ORDER BY 1',
+        'running,ENABLED | stopped,DISABLED',
+      ],
     ],
   },
   {
