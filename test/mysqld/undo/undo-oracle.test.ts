@@ -12,6 +12,8 @@ import { Scene } from '../support/undo/scene.ts';
 import { Twins } from '../support/undo/twins.ts';
 
 const HISTORIES = Number(process.env.HISTORIES ?? 10);
+/** The number of the first history, to repeat one that has failed. */
+const FIRST = Number(process.env.FIRST ?? 0);
 const AT_ONCE = 25;
 /** The values leave out surrogates, which an undo refuses. */
 const TYPES = columnTypes(['utf8mb4', 'latin1', 'utf16', 'sjis'], atLeast('9.0.0')).map((type) => ({
@@ -39,7 +41,7 @@ test('after an undo, no later write is lost, and each difference from the twin i
   await db.query("SET sql_mode = 'ALLOW_INVALID_DATES', time_zone = '+00:00'");
   const counts = { histories: 0, equal: 0, independent: 0, rows: 0, conflicts: 0 };
   const failures: string[] = [];
-  for (let first = 0; first < HISTORIES; first += AT_ONCE) {
+  for (let first = FIRST; first < HISTORIES; first += AT_ONCE) {
     const all = Array.from({ length: Math.min(AT_ONCE, HISTORIES - first) }, (_, at) => {
       const types = [...TYPES, ...TYPES]
         .slice(((first + at) * TYPES_IN_ONE) % TYPES.length)

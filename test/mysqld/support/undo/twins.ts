@@ -190,11 +190,26 @@ export class Twins {
     await this.#db.query(isUnknowable ? 'ROLLBACK' : 'COMMIT');
     if (isUnknowable) return;
     this.log.push(`good: ${statement}`);
+    const isReferenceMoved = await this.#movedReferences(live);
     for (const [cell, value] of live) {
       const movesRow = /(^| )(order_)?id$/.test(cell) && this.#mistaken.has(uidOf(cell));
-      if (movesRow || !isIn(twin, cell, value)) this.#dependent.add(uidOf(cell));
+      if (movesRow || isReferenceMoved(cell) || !isIn(twin, cell, value)) this.#dependent.add(uidOf(cell));
       this.#written.set(cell, value);
     }
+  }
+
+  /** Returns a test for the written foreign keys that mean another row than in the twin, as after shifted keys. */
+  async #movedReferences(written: Delta): Promise<(cell: string) => boolean> {
+    const parentOf = (cell: string) => ({ user_id: 'users', order_id: 'orders' })[cell.replace(/.* /, '')];
+    if (![...written.keys()].some(parentOf)) return () => false;
+    const [live, twin] = [
+      new Map(keysIn(await this.#cells(this.live))),
+      new Map(keysIn(await this.#cells(this.#twin))),
+    ];
+    return (cell) => {
+      const key = `${parentOf(cell)} ${Buffer.from(written.get(cell) ?? '', 'hex')}`;
+      return live.get(key) !== twin.get(key);
+    };
   }
 
   /** Returns what is wrong after the undo. */
@@ -211,11 +226,14 @@ export class Twins {
     );
     const mayDiffer = (uid: string): boolean => reported.has(uid) || this.#dependent.has(uid);
     const different = [...deltaOf(twin, live)].filter(([cell]) => !mayDiffer(uidOf(cell)));
-    // A later write stays, unless a later mistake or write has deleted its row. Keys follow their parents.
+    // A later write stays, unless a later write has deleted its row, or a later mistake has and the row is a
+    // reported conflict. Keys follow their parents.
+    const isDeleted = (uid: string): boolean =>
+      this.#written.has(`${uid} uid`) || (this.#mistaken.has(`${uid} uid undefined`) && reported.has(uid));
     const lost = [...this.#written].filter(([cell, value]) =>
       value === undefined
         ? live.has(cell)
-        : !/id$/.test(cell) && live.get(cell) !== value && !this.#written.has(`${uidOf(cell)} uid`),
+        : !/id$/.test(cell) && live.get(cell) !== value && !isDeleted(uidOf(cell)),
     );
     const [orphans] = await this.#db.query(
       [
