@@ -5,22 +5,21 @@
 import type { GtidSet } from '../gtid.ts';
 
 const COMMAND = 0x1e;
-/**
- * The dump flags: 1 ends the dump at the end of the log instead of blocking, and 4 selects events by GTID.
- */
-const FLAGS = 1 | 4;
+/** The dump flags that end the dump at the end of the log instead of blocking, and select events by GTID. */
+const FLAG = { nonBlocking: 1, byGtid: 4 } as const;
 /** The start position in the binlog file. The request names no file, because the server finds it by GTID. */
 const POSITION = 4n;
 
 /**
  * Returns the packet that requests all transactions outside `have`. `serverId` identifies the reader, and the
- * server disconnects an earlier reader with the same id.
+ * server disconnects an earlier reader with the same id. With `waits`, the server goes on sending new
+ * transactions.
  */
-export function dumpRequest(have: GtidSet, serverId: number): Buffer {
+export function dumpRequest(have: GtidSet, serverId: number, waits = false): Buffer {
   const set = encodeGtidSet(have);
   const packet = Buffer.concat([
     uint(1, COMMAND),
-    uint(2, FLAGS),
+    uint(2, FLAG.byGtid | (waits ? 0 : FLAG.nonBlocking)),
     uint(4, serverId),
     uint(4, 0),
     uint64(POSITION),

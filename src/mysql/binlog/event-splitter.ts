@@ -1,7 +1,4 @@
-/**
- * Splits a stream into binlog events, and verifies their checksums. Unlike EventStreamFilter, which passes
- * transactions on unread, it serves a reader that looks into every event.
- */
+/** Splits a stream into binlog events, and verifies their checksums. */
 import { crc32 } from 'node:zlib';
 import { HEADER, LENGTH_AT, TYPE_AT } from './event-format.ts';
 
@@ -18,6 +15,8 @@ export interface EventReader {
   onEvent(head: Buffer, isWhole: boolean): void;
   /** Receives the rest of an event that was not whole, piece by piece. */
   onMore?(piece: Buffer): void;
+  /** Called when an event has been read to its end, and its checksum has matched. */
+  onEnd?(): void;
 }
 
 /** Buffers only as much of an event as its reader needs, because an event can be a gigabyte long. */
@@ -30,9 +29,15 @@ export class EventSplitter {
   #remaining = 0;
   #hasChecksum = false;
   #checksum = 0;
+  #position = 0;
 
   constructor(reader: EventReader) {
     this.#reader = reader;
+  }
+
+  /** The number of bytes consumed so far. During `onEvent`, it is the position of that event. */
+  get position(): number {
+    return this.#position;
   }
 
   get isWithinEvent(): boolean {
@@ -52,7 +57,11 @@ export class EventSplitter {
 
   #read(data: Buffer, from: number): void {
     let at = from;
-    while (data.length - at >= this.#bytesForStep()) at += this.#takeStep(data, at);
+    while (data.length - at >= this.#bytesForStep()) {
+      const bytes = this.#takeStep(data, at);
+      at += bytes;
+      this.#position += bytes;
+    }
     // Copy the remainder, because the caller may reuse its buffer.
     this.#held = at < data.length ? Buffer.from(data.subarray(at)) : NOTHING;
   }
@@ -71,14 +80,21 @@ export class EventSplitter {
     }
     if (this.#step === 'checksum') {
       if (data.readUInt32LE(at) !== this.#checksum) throw damaged('an event has a wrong checksum');
-      this.#step = 'header';
+      this.#end();
       return CHECKSUM_BYTES;
     }
     const bytes = Math.min(this.#remaining, data.length - at);
     this.#remaining -= bytes;
     if (this.#step !== 'skip') this.#deliver(data.subarray(at, at + bytes));
-    if (this.#remaining === 0) this.#step = this.#hasChecksum ? 'checksum' : 'header';
+    if (this.#remaining > 0) return bytes;
+    if (this.#hasChecksum) this.#step = 'checksum';
+    else this.#end();
     return bytes;
+  }
+
+  #end(): void {
+    this.#step = 'header';
+    this.#reader.onEnd?.();
   }
 
   #begin(type: number, length: number): void {

@@ -1,5 +1,6 @@
-/** Finds the events in a binlog stream that arrives in chunks of any size, and filters them. */
-import { BOUNDARY_EVENTS, HEADER, LENGTH_AT, STATEMENT_EVENTS, TYPE_AT } from './event-format.ts';
+/** Filters the events of a binlog stream that arrives in chunks of any size, and passes them on unread. */
+import { BOUNDARY_EVENTS, STATEMENT_EVENTS, TYPE_AT } from './event-format.ts';
+import { EventSplitter } from './event-splitter.ts';
 
 const BOUNDARY_TYPES: ReadonlySet<number | undefined> = new Set(Object.values(BOUNDARY_EVENTS));
 const STATEMENT_TYPES: ReadonlySet<number | undefined> = new Set(Object.values(STATEMENT_EVENTS));
@@ -10,17 +11,24 @@ const STATEMENT_TYPES: ReadonlySet<number | undefined> = new Set(Object.values(S
 const MAX_EVENT_BYTES = 1024 * 1024;
 
 /**
- * A streaming filter for binlog events. An event can be a gigabyte long, so the scanner buffers only the
- * small control events, such as GTID and rotate events, and the beginning of each statement.
+ * A streaming filter for binlog events. An event can be a gigabyte long, so the filter reads only the small
+ * control events, such as GTID and rotate events, and the beginning of each statement.
  */
 export class EventStreamFilter {
   readonly #shouldKeep: (event: Buffer) => boolean;
   readonly #onStatement: (event: Buffer) => void;
+  readonly #events = new EventSplitter({
+    bytesNeeded: (type, length) => this.#bytesNeeded(type, length),
+    hasChecksum: () => false,
+    onEvent: (head) => this.#onEvent(head),
+  });
   #isKeeping = true;
-  /** The number of bytes of the current event that have not been read yet. */
-  #remaining = 0;
-  /** The first bytes of an incomplete event, buffered until enough has arrived to inspect the event. */
-  #held: Buffer = Buffer.alloc(0);
+  /** The position in the stream up to which the bytes have been kept or dropped. */
+  #decided = 0;
+  /** The ranges of the stream that were kept during the current chunk. */
+  readonly #kept: [from: number, to: number][] = [];
+  /** The bytes from `#decided` on, which begin an event that cannot be inspected yet. */
+  #undecided: Buffer = Buffer.alloc(0);
   #bytes = 0;
 
   /**
@@ -40,41 +48,42 @@ export class EventStreamFilter {
 
   /** Yields the bytes of `chunk` that belong to kept events, without copying them where possible. */
   *scan(chunk: Buffer): Generator<Buffer> {
-    const data = this.#held.length > 0 ? Buffer.concat([this.#held, chunk]) : chunk;
-    let from = 0;
-    let at = 0;
-    for (;;) {
-      const step = Math.min(this.#remaining, data.length - at);
-      this.#remaining -= step;
-      at += step;
-      if (this.#isKeeping) this.#bytes += step;
-      if (data.length < at + HEADER) break;
-      const length = data.readUInt32LE(at + LENGTH_AT);
-      if (length < HEADER)
-        throw new Error('an event has an invalid length: this is not a binary log, or it is damaged');
-      if (BOUNDARY_TYPES.has(data[at + TYPE_AT])) {
-        if (length > MAX_EVENT_BYTES)
-          throw new Error(`a control event of the binary log exceeds ${MAX_EVENT_BYTES / 1024} KiB`);
-        if (data.length < at + length) break;
-        const wanted = this.#shouldKeep(data.subarray(at, at + length));
-        if (wanted !== this.#isKeeping) {
-          if (this.#isKeeping && at > from) yield data.subarray(from, at);
-          from = at;
-          this.#isKeeping = wanted;
-        }
-      } else if (this.#isKeeping && STATEMENT_TYPES.has(data[at + TYPE_AT])) {
-        const end = at + Math.min(length, MAX_EVENT_BYTES);
-        if (data.length < end) break;
-        this.#onStatement(data.subarray(at, end));
-      }
-      this.#remaining = length;
-    }
-    this.#held = data.subarray(at);
-    if (this.#isKeeping && at > from) yield data.subarray(from, at);
+    const data = this.#undecided.length > 0 ? Buffer.concat([this.#undecided, chunk]) : chunk;
+    const start = this.#decided;
+    this.#events.write(chunk);
+    this.#decideUpToPosition();
+    this.#undecided = data.subarray(this.#decided - start);
+    for (const [from, to] of this.#kept.splice(0)) yield data.subarray(from - start, to - start);
   }
 
   /** Marks the end of the stream. Throws if the last event is incomplete. */
   end(): void {
-    if (this.#remaining > 0 || this.#held.length > 0) throw new Error('the binary log ends within an event');
+    if (this.#events.isWithinEvent) throw new Error('the binary log ends within an event');
+  }
+
+  #bytesNeeded(type: number, length: number): number {
+    if (!BOUNDARY_TYPES.has(type)) return this.#isKeeping && STATEMENT_TYPES.has(type) ? MAX_EVENT_BYTES : 0;
+    if (length > MAX_EVENT_BYTES)
+      throw new Error(`a control event of the binary log exceeds ${MAX_EVENT_BYTES / 1024} KiB`);
+    return MAX_EVENT_BYTES;
+  }
+
+  #onEvent(head: Buffer): void {
+    if (STATEMENT_TYPES.has(head[TYPE_AT])) {
+      this.#onStatement(head.subarray(0, MAX_EVENT_BYTES));
+      return;
+    }
+    this.#decideUpToPosition();
+    this.#isKeeping = this.#shouldKeep(head);
+  }
+
+  #decideUpToPosition(): void {
+    const [from, to] = [this.#decided, this.#events.position];
+    this.#decided = to;
+    if (!this.#isKeeping || to === from) return;
+    this.#bytes += to - from;
+    const last = this.#kept.at(-1);
+    if (last?.[1] === from) last[1] = to;
+    else this.#kept.push([from, to]);
   }
 }

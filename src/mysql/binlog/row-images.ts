@@ -7,7 +7,7 @@ import { HEADER, TYPE_AT } from './event-format.ts';
 
 export const TABLE_MAP_EVENT = 19;
 export type RowKind = 'insert' | 'update' | 'delete';
-const PARTIAL_UPDATE = 39;
+export const PARTIAL_UPDATE = 39;
 const FIRST_OF_VERSION_2 = 30;
 /** The kinds of row events by type code: version 1, version 2, and the partial update of JSON values. */
 export const ROW_KINDS: Readonly<Record<number, RowKind>> = {
@@ -81,18 +81,20 @@ function valueBytes({ type, metadata }: LoggedColumn, event: Buffer, at: number)
 
 const LENGTH_BYTES: Readonly<Record<number, number>> = { 252: 2, 253: 3 };
 
-class Cursor {
+export class Cursor {
   readonly event: Buffer;
-  /** The position, which begins after the table's id and the flags. */
-  at = HEADER + 8;
+  at: number;
 
-  constructor(event: Buffer) {
+  /** By default, the position begins after the table's id and the flags. */
+  constructor(event: Buffer, at = HEADER + 8) {
     this.event = event;
+    this.at = at;
   }
 
   take(bytes: number): Buffer {
     this.at += bytes;
-    if (this.at > this.event.length) throw new Error('a row event of the binary log is too short');
+    if (bytes < 0 || this.at > this.event.length)
+      throw new Error('a row event of the binary log is too short');
     return this.event.subarray(this.at - bytes, this.at);
   }
 
@@ -154,9 +156,11 @@ export function* rowsIn(event: Buffer, { columns }: TableMap): Generator<RowChan
   const jsonColumns = columns.filter((column) => column.type === TYPE.json).length;
   // An insert that names no column has an empty row, so the first row is read even if no byte is left.
   do {
+    const start = cursor.at;
     const before = readBefore?.();
     if (type === PARTIAL_UPDATE && cursor.integer() & 1) cursor.bitmap(jsonColumns);
     const after = readAfter?.();
+    if (cursor.at === start && start < event.length) throw new Error('a row event has bytes but no columns');
     yield { ...(before && { before }), ...(after && { after }) };
   } while (cursor.at < event.length);
 }

@@ -29,15 +29,35 @@ export async function* streamBinlogEvents(
   signal: AbortSignal,
 ): AsyncGenerator<Buffer> {
   using server = await Session.open({ ...sessionOptionsOf(target, signal), timeout: IDLE_TIMEOUT_MS });
+  yield* dumpOn(server, have, signal);
+}
+
+/** The interval at which a server that has no new transactions shows that it is alive. */
+const HEARTBEAT_NANOSECONDS = 1e9;
+
+/**
+ * Turns a session into a dump of the transactions that are not in `have`. With `waits`, it does not end with
+ * the log, and has heartbeat events between the transactions.
+ */
+export async function* dumpOn(
+  server: Session,
+  have: GtidSet,
+  signal: AbortSignal,
+  waits = false,
+): AsyncGenerator<Buffer> {
   const { socket } = server.driver;
   try {
     addAbortSignal(signal, socket);
     // The server rejects a reader that has not declared support for checksums. Servers before 8.0.26 know
     // only @master_binlog_checksum.
     await server.query("SET @source_binlog_checksum = 'CRC32', @master_binlog_checksum = 'CRC32'");
+    if (waits)
+      await server.query(
+        `SET @source_heartbeat_period = ${HEARTBEAT_NANOSECONDS}, @master_heartbeat_period = ${HEARTBEAT_NANOSECONDS}`,
+      );
     // Detach the driver from the socket, so that the dump can be read directly.
     socket.removeAllListeners('data');
-    socket.write(dumpRequest(have, randomInt(...SERVER_IDS)));
+    socket.write(dumpRequest(have, randomInt(...SERVER_IDS), waits));
     yield* eventsIn(readWithIdleTimeout(socket, IDLE_TIMEOUT_MS));
   } finally {
     // Destroy the socket, because a server that is busy sending would not read a COM_QUIT.
