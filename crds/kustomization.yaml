@@ -3,3 +3,4 @@ kind: Kustomization
 resources:
   - mysql.yaml
   - mysqldatabase.yaml
+  - mysqlsource.yaml

@@ -38,6 +38,7 @@ export const EXCLUDED_FILES: readonly Exclusion[] = [
     reason: 'They wait for idle periods and schedules. The gate has one whole cycle of sleeping and waking.',
     files: [
       'test/mysqld/sleep/idle.test.ts',
+      'test/mysqld/source/start-source.test.ts',
       'test/mysqld/sleep/stopped.test.ts',
       'test/mysqld/sleep/wake-primary.test.ts',
     ],
@@ -152,6 +153,7 @@ export const EXCLUDED_FILES: readonly Exclusion[] = [
       'test/e2e/faults/register.test.ts',
       'test/e2e/faults/sleep.test.ts',
       'test/e2e/faults/minimum-memory.test.ts',
+      'test/e2e/faults/source.test.ts',
       'test/e2e/faults/standby.test.ts',
     ],
   },

@@ -44,3 +44,23 @@ data:
       return { status = "Degraded", message = ready.message }
     end
     return { status = "Progressing", message = ready.message }
+  resource.customizations.health.example.com_MysqlSource: |
+    local status = obj.status or {}
+    local ready = nil
+    for _, condition in ipairs(status.conditions or {}) do
+      if condition.type == "Ready" then
+        ready = condition
+      end
+    end
+    if ready == nil or status.observedGeneration ~= obj.metadata.generation then
+      return { status = "Progressing", message = "Waiting for the operator." }
+    end
+    if ready.status == "True" then
+      return { status = "Healthy", message = ready.message }
+    end
+    -- the Mysql or the sink may come later, and must not fail the sync
+    local waiting = { Starting = true, Connecting = true, MysqlNotFound = true, MysqlNotPrepared = true, SinkNotFound = true }
+    if waiting[ready.reason] then
+      return { status = "Progressing", message = ready.message }
+    end
+    return { status = "Degraded", message = ready.message }

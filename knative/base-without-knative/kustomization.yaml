@@ -14,6 +14,13 @@ patches:
       metadata:
         name: mysql-operator
         namespace: mysql-operator
+  # The role that this binds is part of Knative.
+  - patch: |
+      $patch: delete
+      apiVersion: rbac.authorization.k8s.io/v1
+      kind: ClusterRoleBinding
+      metadata:
+        name: mysql-operator-sinks
   - target: { group: serving.knative.dev, kind: Service }
     path: service-to-deployment.yaml
   # These pods leave a lost node as soon as Kubernetes notices the loss, and not 300 s later. They hold no state, so a needless

@@ -15,14 +15,17 @@ rules:
     resources: [mysqls]
     verbs: [get, patch] # patch: only to remove annotations that have done their work
   - apiGroups: [example.com]
-    resources: [mysqls/status]
+    resources: [mysqlsources]
+    verbs: [get, list]
+  - apiGroups: [example.com]
+    resources: [mysqls/status, mysqlsources/status]
     verbs: [patch]
   - apiGroups: [apps]
     resources: [statefulsets]
     verbs: [get, create, patch]
   - apiGroups: [apps]
     resources: [deployments]
-    verbs: [get, create, patch, delete] # the doorbell of spec.sleep, and spec.pooler
+    verbs: [get, create, patch, delete] # the doorbell of spec.sleep, spec.pooler, and the pod of a MysqlSource
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     verbs: [get, list, create, patch, delete] # spec.networkPolicy; whether members reach each other's port 33062; why no member answers

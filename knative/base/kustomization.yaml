@@ -8,6 +8,7 @@ resources:
   - resync-rbac.yaml
   - versions-rbac.yaml
   - source-rbac.yaml
+  - sink-rbac.yaml
   - people-rbac.yaml
   - function.yaml
   - archive.yaml

@@ -7,7 +7,7 @@ metadata:
   name: mysql-operator-list
 rules:
   - apiGroups: [example.com]
-    resources: [mysqls, mysqldatabases]
+    resources: [mysqls, mysqldatabases, mysqlsources]
     verbs: [list]
   - apiGroups: [example.com]
     resources: [mysqldatabases/status]

@@ -1,4 +1,4 @@
-# For people: whoever has the built-in role view, edit or admin in a namespace has it for Mysqls and MysqlDatabases, too
+# For people: whoever has the built-in role view, edit or admin in a namespace has it for Mysqls, MysqlDatabases and MysqlSources, too
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -7,7 +7,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-view: 'true'
 rules:
   - apiGroups: [example.com]
-    resources: [mysqls, mysqls/status, mysqldatabases, mysqldatabases/status]
+    resources: [mysqls, mysqls/status, mysqldatabases, mysqldatabases/status, mysqlsources, mysqlsources/status]
     verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -19,7 +19,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-admin: 'true'
 rules:
   - apiGroups: [example.com]
-    resources: [mysqls, mysqldatabases]
+    resources: [mysqls, mysqldatabases, mysqlsources]
     verbs: [create, update, patch, delete, deletecollection]
   - apiGroups: [example.com]
     resources: [mysqls/scale]

@@ -11,7 +11,7 @@ metadata:
   name: mysql-operator-resync
 rules:
   - apiGroups: [example.com]
-    resources: [mysqls, mysqldatabases]
+    resources: [mysqls, mysqldatabases, mysqlsources]
     verbs: [list]
   - apiGroups: ['']
     resources: [namespaces]

@@ -11,7 +11,7 @@ metadata:
   name: mysql-operator-source
 rules:
   - apiGroups: [example.com]
-    resources: [mysqls, mysqldatabases]
+    resources: [mysqls, mysqldatabases, mysqlsources]
     verbs: [get, list, watch]
   - apiGroups: ['']
     resources: [pods, services]

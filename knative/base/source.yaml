@@ -18,6 +18,8 @@ spec:
       kind: Mysql
     - apiVersion: example.com/v1alpha1
       kind: MysqlDatabase
+    - apiVersion: example.com/v1alpha1
+      kind: MysqlSource
     - apiVersion: v1
       kind: Pod
       selector:

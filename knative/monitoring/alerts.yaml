@@ -118,6 +118,22 @@ spec:
             summary: The Mysql {{ $labels.namespace }}/{{ $labels.name }} is more than a minute behind its source
             description: For ten minutes, a follower has been at least a minute behind its source
             runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlfollowerlagging
+        - alert: MysqlSourceNotReady
+          expr: time() - max by (namespace, name) (mysql_source_condition_since{type="Ready", status!="True"}) > 300
+          for: 1m
+          labels: { severity: critical }
+          annotations:
+            summary: The MysqlSource {{ $labels.namespace }}/{{ $labels.name }} sends no events
+            description: For five minutes, a MysqlSource has been stopped, or has not reached its Mysql or its sink
+            runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlsourcenotready
+        - alert: MysqlSourceLagging
+          expr: max by (namespace, name) (mysql_source_lag_seconds) >= 300 and on (namespace, name) mysql_source_streaming == 1
+          for: 10m
+          labels: { severity: warning }
+          annotations:
+            summary: The MysqlSource {{ $labels.namespace }}/{{ $labels.name }} is more than five minutes behind
+            description: For ten minutes, a MysqlSource has been sending changes that are at least five minutes old
+            runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlsourcelagging
         - alert: MysqlResyncFailing
           # Knative reports the reconciler as ready even if it can no longer start, so only this alert detects that.
           # If the resync has never succeeded, the time counts from the creation of its CronJob.

@@ -6,6 +6,7 @@ resources:
   - adapter.yaml
   - watcher.yaml
   - pooler.yaml
+  - source.yaml
 configMapGenerator:
   - name: mysql-operator-state-metrics
     namespace: mysql-operator

@@ -1,4 +1,4 @@
-# For kube-state-metrics: --custom-resource-state-config-file. It needs list and watch on mysqls.example.com, and on customresourcedefinitions.
+# For kube-state-metrics: --custom-resource-state-config-file. It needs list and watch on mysqls and mysqlsources of example.com, and on customresourcedefinitions.
 kind: CustomResourceStateMetrics
 spec:
   resources:
@@ -72,3 +72,17 @@ spec:
             info:
               path: [status, members]
               labelsFromPath: { member: [name], role: [role], state: [state], version: [version] }
+    - groupVersionKind: { group: example.com, version: v1alpha1, kind: MysqlSource }
+      metricNamePrefix: mysql_source
+      labelsFromPath:
+        name: [metadata, name]
+        namespace: [metadata, namespace]
+      metrics:
+        - name: condition_since
+          help: Last transition time of a condition of a MysqlSource
+          each:
+            type: Gauge
+            gauge:
+              path: [status, conditions]
+              labelsFromPath: { type: [type], status: [status], reason: [reason] }
+              valueFrom: [lastTransitionTime]

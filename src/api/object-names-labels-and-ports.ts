@@ -12,6 +12,8 @@ export const KIND = 'Mysql';
 export const PLURAL = 'mysqls';
 export const DATABASE_KIND = 'MysqlDatabase';
 export const DATABASE_PLURAL = 'mysqldatabases';
+export const SOURCE_KIND = 'MysqlSource';
+export const SOURCE_PLURAL = 'mysqlsources';
 
 /** The field manager of every server-side apply, and the reporting controller of every Event. */
 export const FIELD_MANAGER = 'mysql-operator';
@@ -81,6 +83,10 @@ export const LABEL = {
   doorbell: 'mysql.example.com/doorbell',
   /** On pooler pods, instead of the `cluster` label: the name of the Mysql that they serve. */
   poolerOf: 'mysql.example.com/pooler-of',
+  /** On the objects and pods of a MysqlSource: its name. */
+  source: 'mysql.example.com/source',
+  /** On the pods of a MysqlSource, instead of the `cluster` label: the name of the Mysql that they read. */
+  sourceOf: 'mysql.example.com/source-of',
   name: 'app.kubernetes.io/name',
   instance: 'app.kubernetes.io/instance',
   managedBy: 'app.kubernetes.io/managed-by',
@@ -210,6 +216,8 @@ export const ANNOTATION = {
    * log and not reached the other members.
    */
   acceptUnloggedWrites: 'mysql.example.com/accept-unlogged-writes',
+  /** Set by the user on a MysqlSource: the id of a stop, to go on without the changes that have caused it. */
+  skip: 'mysql.example.com/skip',
 } as const;
 
 /** The value of the accept-data-loss annotation that declares a follower's source lost. */

@@ -4,7 +4,7 @@
  * A reconcile is level-triggered: it does not know which event caused it, and it writes nothing when the
  * Mysql has converged. After a crash at any point, the next reconcile decides again from what it finds.
  */
-import type { MysqlRef } from '../api/object-names-labels-and-ports.ts';
+import { type MysqlRef, refOf } from '../api/object-names-labels-and-ports.ts';
 import type { Failure } from '../errors.ts';
 import { applyDecision } from './apply-decision.ts';
 import { pollForChangesSince } from './observe/poll-members-for-changes.ts';
@@ -62,6 +62,7 @@ export async function reconcile(
     writes: applied.writes + applied.earlyLabelWrites + written.writes,
     failure: failureToReturn([...applied.failures, ...written.failures]),
     ...plan.requeue,
+    ...(observed.sources && { sources: observed.sources.map(({ source }) => refOf(source)) }),
     ...(decision.callsArchiver && { callsArchiver: true }),
     ...(plan.pollsMembers && { pollForChanges: pollForChangesSince(observed, ports.members) }),
     ...(ports.comparesSecrets && !written.tenants.hasCompared && { defersSecretCheck: true }),

@@ -30,6 +30,7 @@ import { type QueryRestoreProgress, queryRestoreProgress } from './observe/resto
 import { reconcile } from './reconcile.ts';
 import type { ReconcileResult } from './result.ts';
 import { enqueueMissedEdits } from './resync/missed-events.ts';
+import { reconcileSource } from './sources/reconcile.ts';
 import { enqueueMysqlsWithChangedTenants } from './tenants/enqueue-mysqls-with-changed-tenants.ts';
 
 export interface ReconcilerOptions {
@@ -149,14 +150,21 @@ export async function startReconciler(options: ReconcilerOptions): Promise<Runni
         case 'scanTenants':
           return enqueueMysqlsWithChangedTenants(ports, enqueueForTenants, signal);
         case 'scanMissedEvents':
-          return enqueueMissedEdits(cluster, (ref) => server.enqueue(ref, 'missed event'), signal);
+          return enqueueMissedEdits(
+            cluster,
+            (ref) => server.enqueue(ref, 'missed event'),
+            signal,
+            (ref) => server.enqueueSource(ref, 'missed event'),
+          );
       }
     },
+    reconcileSource: (ref, signal) => reconcileSource(ref, ports, signal),
     reconcile: async (ref, signal) => {
       const comparesSecrets = resynced.delete(refKey(ref));
       const result = await reconcile(ref, { ...ports, comparesSecrets }, signal);
       if (result.defersSecretCheck && (result.again || result.failure)) resynced.add(refKey(ref));
       if (result.hasTimeout) stayUp();
+      for (const source of result.sources ?? []) server.enqueueSource(source, 'Mysql');
       // The response is not awaited: the archiver sends an event when it is done, and a requeue asks again.
       if (result.callsArchiver) void callArchiver(ref, AbortSignal.timeout(ARCHIVER_TIMEOUT_MS));
       onReconcile?.(ref, result);

@@ -1,4 +1,5 @@
 /** Defines the result of one reconcile, which the HTTP server and the log use. */
+import type { MysqlRef } from '../api/object-names-labels-and-ports.ts';
 import type { State } from '../api/reasons.ts';
 import type { ReconcileResult as ServedResult } from '../runtime/server/reconcile-result.ts';
 
@@ -12,6 +13,8 @@ export interface ReconcileResult extends ServedResult {
    * True if the Mysql waits for a timeout. No event signals its expiry, so the reconciler must stay running.
    */
   readonly hasTimeout?: true;
+  /** The Mysql's MysqlSources, which are reconciled next, because they start and stop with it. */
+  readonly sources?: readonly MysqlRef[];
   /** True if the members stop only after a run of the archiver, which the reconciler has to request. */
   readonly callsArchiver?: true;
   /**

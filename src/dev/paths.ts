@@ -10,8 +10,9 @@ const ROOT = join(import.meta.dirname, '../..');
 
 export const CRD: string = join(ROOT, 'crds/mysql.yaml');
 export const DATABASE_CRD: string = join(ROOT, 'crds/mysqldatabase.yaml');
+export const SOURCE_CRD: string = join(ROOT, 'crds/mysqlsource.yaml');
 
-export type Program = 'resync' | 'backup' | 'seed' | 'doorbell' | 'pooler' | 'agent';
+export type Program = 'resync' | 'backup' | 'seed' | 'doorbell' | 'pooler' | 'agent' | 'source';
 
 /**
  * Returns the entry point of a program that runs as a separate process. Tests can set TEST_BUNDLES to a

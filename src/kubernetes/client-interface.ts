@@ -26,6 +26,7 @@ import type { MysqlDatabase } from '../api/database.ts';
 import type { Live, Named } from '../api/kubernetes-object.ts';
 import type { Mysql } from '../api/mysql.ts';
 import type { EventReason } from '../api/reasons.ts';
+import type { MysqlSource } from '../api/source.ts';
 
 export type { KubernetesObject, Live, Named } from '../api/kubernetes-object.ts';
 
@@ -36,6 +37,7 @@ export type { KubernetesObject, Live, Named } from '../api/kubernetes-object.ts'
 export interface Kinds {
   readonly Mysql: Mysql;
   readonly MysqlDatabase: MysqlDatabase;
+  readonly MysqlSource: MysqlSource;
   /** Namespaces are cluster-scoped, so of the `Cluster` methods only `pages` can read them. */
   readonly Namespace: Namespace;
   readonly StatefulSet: StatefulSet;
@@ -65,6 +67,13 @@ export interface Identity {
   readonly name: string;
   readonly uid: string;
   readonly resourceVersion: string;
+}
+
+export interface ObjectReference {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly namespace: string;
+  readonly name: string;
 }
 
 /** The labels and annotations to set on an object. A null value removes the key. */
@@ -114,6 +123,11 @@ export interface Cluster {
     signal: AbortSignal,
   ): Promise<Live['metadata'] | undefined>;
 
+  /**
+   * Reads an object of any kind, such as a source's sink. Returns undefined if it or its kind does not exist.
+   */
+  getReferenced(reference: ObjectReference, signal: AbortSignal): Promise<unknown>;
+
   /** Lists the objects in a namespace that have all of `labels`. */
   list<K extends Kind>(
     kind: K,
@@ -156,7 +170,7 @@ export interface Cluster {
   create<K extends Kind>(kind: K, object: Named<Kinds[K]>, signal: AbortSignal): Promise<Live<Kinds[K]>>;
 
   /** Applies the whole status by compare-and-swap on `live`'s uid and resourceVersion. */
-  applyStatus<T extends Mysql | MysqlDatabase = Mysql>(
+  applyStatus<T extends Mysql | MysqlDatabase | MysqlSource = Mysql>(
     live: Identity,
     status: NonNullable<T['status']>,
     signal: AbortSignal,

@@ -3,6 +3,7 @@ import type { Event as CoreEvent } from 'kubernetes-types/core/v1.d.ts';
 import type { MysqlDatabase } from '../api/database.ts';
 import type { Mysql } from '../api/mysql.ts';
 import { API_VERSION, FIELD_MANAGER, KIND } from '../api/object-names-labels-and-ports.ts';
+import type { MysqlSource } from '../api/source.ts';
 import { Permanent, Retryable } from '../errors.ts';
 import type {
   Cluster,
@@ -15,10 +16,18 @@ import type {
   Live,
   MetadataPatch,
   Named,
+  ObjectReference,
   SpecPatch,
 } from './client-interface.ts';
 import type { Request, Send } from './request.ts';
-import { apiVersionOf, collectionPath, coreEventsPath, eventsPath, objectPath } from './resource-paths.ts';
+import {
+  apiVersionOf,
+  collectionPath,
+  coreEventsPath,
+  eventsPath,
+  objectPath,
+  referencePath,
+} from './resource-paths.ts';
 
 /**
  * The content type of a server-side apply; in our tests the API server accepted no other. The body may be
@@ -73,6 +82,15 @@ export class KubernetesClient implements Cluster {
       signal,
     );
     return live?.metadata;
+  }
+
+  async getReferenced(reference: ObjectReference, signal: AbortSignal): Promise<unknown> {
+    try {
+      return await this.#send({ method: 'GET', path: referencePath(reference) }, signal);
+    } catch (error) {
+      if (error instanceof Permanent && error.code === 404) return undefined;
+      throw error;
+    }
   }
 
   async #find<K extends Kind>(kind: K, request: Omit<Request, 'method'>, signal: AbortSignal) {
@@ -154,7 +172,7 @@ export class KubernetesClient implements Cluster {
     return asLive(kind, await this.#send({ method: 'POST', path, query, body: object }, signal));
   }
 
-  async applyStatus<T extends Mysql | MysqlDatabase = Mysql>(
+  async applyStatus<T extends Mysql | MysqlDatabase | MysqlSource = Mysql>(
     live: Identity,
     status: NonNullable<T['status']>,
     signal: AbortSignal,

@@ -1,6 +1,6 @@
 /** The API version and the URL paths of each kind, as given in the Kubernetes API reference. */
-import { API_VERSION, DATABASE_PLURAL, PLURAL } from '../api/object-names-labels-and-ports.ts';
-import type { Kind } from './client-interface.ts';
+import { API_VERSION, DATABASE_PLURAL, PLURAL, SOURCE_PLURAL } from '../api/object-names-labels-and-ports.ts';
+import type { Kind, ObjectReference } from './client-interface.ts';
 
 interface Resource {
   readonly apiVersion: string;
@@ -10,6 +10,7 @@ interface Resource {
 const RESOURCES: Readonly<Record<Kind, Resource>> = {
   Mysql: { apiVersion: API_VERSION, plural: PLURAL },
   MysqlDatabase: { apiVersion: API_VERSION, plural: DATABASE_PLURAL },
+  MysqlSource: { apiVersion: API_VERSION, plural: SOURCE_PLURAL },
   Namespace: { apiVersion: 'v1', plural: 'namespaces' },
   StatefulSet: { apiVersion: 'apps/v1', plural: 'statefulsets' },
   Deployment: { apiVersion: 'apps/v1', plural: 'deployments' },
@@ -42,6 +43,12 @@ export function collectionPath(kind: Kind, namespace?: string): string {
 
 export const objectPath = (kind: Kind, namespace: string, name: string): string =>
   `${collectionPath(kind, namespace)}/${encodeURIComponent(name)}`;
+
+/** Returns the URL path of an object of any kind. Like Knative, it derives the plural without discovery. */
+export function referencePath({ apiVersion, kind, namespace, name }: ObjectReference): string {
+  const plural = `${kind.toLowerCase().replace(/s$/, 'se').replace(/y$/, 'ie')}s`;
+  return `${root(apiVersion)}/namespaces/${[namespace, plural, name].map(encodeURIComponent).join('/')}`;
+}
 
 export const eventsPath = (namespace: string): string =>
   `/apis/events.k8s.io/v1/namespaces/${encodeURIComponent(namespace)}/events`;

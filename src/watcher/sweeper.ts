@@ -1,9 +1,9 @@
 /**
- * Makes up for missed changes. A list cannot show what was deleted, so a sweep reports every Mysql and
- * MysqlDatabase, whose reconciles find what is missing. It also reports the other objects that have changed
- * since their watch expired.
+ * Makes up for missed changes. A list cannot show what was deleted, so a sweep reports every Mysql,
+ * MysqlDatabase and MysqlSource, whose reconciles find what is missing. It also reports the other objects
+ * that have changed since their watch expired.
  */
-import { DATABASE_KIND, KIND } from '../api/object-names-labels-and-ports.ts';
+import { DATABASE_KIND, KIND, SOURCE_KIND } from '../api/object-names-labels-and-ports.ts';
 import type { Kind } from '../kubernetes/client-interface.ts';
 import { WATCHED_RESOURCES, type WatchedResource } from '../runtime/event/watched-resources.ts';
 import { messageOf } from '../util/error-message.ts';
@@ -35,6 +35,7 @@ export class Sweeper {
   request(expired?: { readonly kind: Kind; readonly since: string }): void {
     this.#markDue(KIND, BEGINNING);
     this.#markDue(DATABASE_KIND, BEGINNING);
+    this.#markDue(SOURCE_KIND, BEGINNING);
     if (expired) this.#markDue(expired.kind, expired.since);
     if (!this.#isRunning) void this.#run();
   }

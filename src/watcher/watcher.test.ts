@@ -13,7 +13,7 @@ import { LIMITS, type Limits } from './limits.ts';
 import { startWatcher } from './watcher.ts';
 
 const QUICK: Limits = { ...LIMITS, firstRetryMs: 10, maxReconnectMs: 40, pageSize: 2 };
-const CRDS = ['mysql', 'mysqldatabase'].map((name) =>
+const CRDS = ['mysql', 'mysqldatabase', 'mysqlsource'].map((name) =>
   readFileSync(new URL(`../../crds/${name}.yaml`, import.meta.url), 'utf8'),
 );
 
@@ -164,7 +164,7 @@ test('the Kubernetes watcher repeats its listing of all Mysqls when the list req
   await using setup = await aSetup();
   let lists = 0;
   setup.intercept = (url, response) =>
-    /mysqls.*continue/.test(url) && ++lists < 3 && response.writeHead(500).end();
+    /mysqls\?.*continue/.test(url) && ++lists < 3 && response.writeHead(500).end();
   await setup.start();
   assert.equal(lists, 3);
 });
@@ -191,7 +191,7 @@ test("when changes overflow the Kubernetes watcher's event queue, it makes up fo
   const watcher = await setup.start({ maxPending: 4 });
   sink.respond = () => 503;
   for (let ordinal = 1; ordinal <= 6; ordinal += 1) create(api, 'Pod', `db-${ordinal}`);
-  await until('a second sweep', () => requests.filter((url) => /mysqls.*continue/.test(url)).length >= 2);
+  await until('a second sweep', () => requests.filter((url) => /mysqls\?.*continue/.test(url)).length >= 2);
   assert.ok(watcher.isReady());
   sink.respond = () => 204;
   await sink.receives('Mysql db', 2);

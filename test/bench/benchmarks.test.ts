@@ -170,3 +170,12 @@ test('npm run bench:undo prints the time of an undo and of a restore, the slowes
   const figures = JSON.parse(await lastLineOf('bench:undo', '--megabytes 2 --rows 1000'));
   for (const name of ['ratio', 'slowestWriteSeconds', 'programMiB']) assert.ok(figures[name] > 0, name);
 });
+
+test("npm run bench:source prints a source's rate, latency and memory, and its losses under a failover", {
+  skip: noMysqld,
+}, async () => {
+  const { source } = JSON.parse(await lastLineOf('bench:source', '--rows 100 --megabytes 1'));
+  for (const name of ['eventsPerSecond', 'medianMs', 'peakAfterLargeMiB']) assert.ok(source[name] > 0, name);
+  const { changes, lost } = JSON.parse(await lastLineOf('bench:source', '--rows 2000 --failovers 1'));
+  assert.deepEqual([changes >= 2_000, lost], [true, 0]);
+});

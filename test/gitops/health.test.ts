@@ -9,10 +9,13 @@ import { parse } from 'yaml';
 import type { MysqlDatabase } from '../../src/api/database.ts';
 import { conditionOf, type Mysql } from '../../src/api/mysql.ts';
 import type { DatabaseReason } from '../../src/api/reasons.ts';
+import type { MysqlSource } from '../../src/api/source.ts';
+import { sourceStatus } from '../../src/controller/sources/status.ts';
 import { writeStatus } from '../../src/controller/tenants/status.ts';
 import { aDatabase } from '../support/databases.ts';
 import { goBuild } from '../support/go.ts';
 import { requires } from '../support/requires.ts';
+import { aSource } from '../support/sources.ts';
 import { aStage, signal } from '../support/stage.ts';
 
 const { data } = parse(readFileSync(new URL('../../knative/argocd/health.yaml', import.meta.url), 'utf8'));
@@ -96,4 +99,24 @@ test('Flux (kstatus) and Argo CD consider a MysqlDatabase healthy only once it i
     await writeStatus(versions[0] ?? assert.fail(), { reason, message: 'Why.' }, stage.ports, signal());
     assert.deepEqual(healthOf(versions), [waiting, expected[reason]], reason);
   }
+});
+
+test('Flux (kstatus) and Argo CD consider a MysqlSource healthy only while it is Ready, and degraded once it has stopped', {
+  skip: requires('go', 'version'),
+}, async () => {
+  const healthOf = await healthCheck('MysqlSource');
+  const source = {
+    ...aSource(),
+    metadata: { namespace: 'default', name: 'orders', generation: 1 },
+  } as MysqlSource;
+  const versions = (['Streaming', 'Asleep', 'SinkNotFound', 'LogPurged'] as const).map((reason) => ({
+    ...source,
+    status: sourceStatus(source, { reason, message: 'Why.' }, { sink: { url: '' } }, undefined, new Date()),
+  }));
+  assert.deepEqual(healthOf(versions), [
+    'Current Healthy',
+    'Current Healthy',
+    'InProgress Progressing',
+    'InProgress Degraded',
+  ]);
 });

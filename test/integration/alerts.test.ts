@@ -121,6 +121,22 @@ const CASES: readonly (readonly [string, Series, readonly string[]])[] = [
     but({ [`mysql_cluster_member_lag_seconds{${SHOP}, lagging="true"}`]: always(60) }),
     ['MysqlReplicaLagging'],
   ],
+  [
+    'a source that has stopped',
+    but({
+      [`mysql_source_condition_since{${SHOP}, type="Ready", status="False"}`]: since(7),
+      [`mysql_source_lag_seconds{${SHOP}}`]: always(900),
+    }),
+    ['MysqlSourceNotReady'],
+  ],
+  [
+    'a source whose sink is too slow',
+    but({
+      [`mysql_source_lag_seconds{${SHOP}}`]: always(900),
+      [`mysql_source_streaming{${SHOP}}`]: always(1),
+    }),
+    ['MysqlSourceLagging'],
+  ],
   ['a recent crash', but({ [LAST_CRASH]: since(10) }), ['MysqlMemberCrashed']],
   ['an old crash', but({ [LAST_CRASH]: since(70) }), []],
   ['a follower that keeps up', but(following('Running', always(30))), []],

@@ -530,7 +530,9 @@ describe('the release', { skip: withoutKubectl }, () => {
   });
 });
 
-const CRDS = ['mysqldatabases', 'mysqls'].map((plural) => `CustomResourceDefinition ${plural}.example.com`);
+const CRDS = ['mysqldatabases', 'mysqls', 'mysqlsources'].map(
+  (plural) => `CustomResourceDefinition ${plural}.example.com`,
+);
 
 /**
  * The kinds that the Helm chart uses and the embedded API server lacks. The test installs them as CRDs

@@ -15,6 +15,10 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
   watcher: 'api kubernetes runtime',
   'private-server': 'mysql',
 
+  'event-source/values': 'mysql',
+  'event-source/log': 'api mysql',
+  'event-source': 'api kubernetes mysql runtime event-source/*',
+
   'pooler/protocol': '',
   'pooler/session': 'api mysql pooler/protocol',
   'pooler/pool': 'api',
@@ -50,11 +54,12 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
   'controller/resync': 'api kubernetes runtime',
   'controller/tenants':
     'api kubernetes mysql runtime controller/desired controller/observe controller/facts controller/decide controller/apply controller/resync',
+  'controller/sources': 'api kubernetes mysql runtime controller/desired controller/facts',
   controller: 'api kubernetes mysql runtime controller/*',
 
   plugin: 'api kubernetes mysql backup/status controller/desired',
   '../functions':
-    'api kubernetes mysql runtime doorbell watcher pooler/* private-server seed/* undo agent/* backup/* controller/*',
+    'api kubernetes mysql runtime doorbell watcher event-source pooler/* private-server seed/* undo agent/* backup/* controller/*',
 
   // The folders below are for development, and are never part of the operator's image.
   'dev/paths.ts': '',
@@ -69,6 +74,8 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
 export const PURE = [
   'util',
   'agent/tasks',
+  'event-source/values',
+  'event-source/log',
   'pooler/protocol',
   'pooler/session',
   'pooler/pool',

@@ -13,6 +13,7 @@ import { reconcile } from '../../src/controller/reconcile.ts';
 import { newPassword } from '../../src/controller/reconciler.ts';
 import { enqueueMissedEdits } from '../../src/controller/resync/missed-events.ts';
 import { resync } from '../../src/controller/resync/resync.ts';
+import { reconcileSource } from '../../src/controller/sources/reconcile.ts';
 import { enqueueMysqlsWithChangedTenants } from '../../src/controller/tenants/enqueue-mysqls-with-changed-tenants.ts';
 import { EmbeddedCluster } from '../../src/dev/fakes/embedded-cluster.ts';
 import { type ApiServer, type JsonObject, serveApi } from '../../src/dev/fakes/kubernetes/index.ts';
@@ -29,6 +30,7 @@ import { mysqlYaml } from '../integration/function/world.ts';
 import { ArchiveBench } from '../support/archive-bench.ts';
 import { aDatabase, aNamespace } from '../support/databases.ts';
 import { aMysql } from '../support/settings.ts';
+import { aSource, PREPARED } from '../support/sources.ts';
 import { aStage, signal } from '../support/stage.ts';
 
 interface Manifest {
@@ -198,6 +200,11 @@ describe('the role of the function', () => {
       await reconcileOnce('c');
     }
     await converge('c');
+    // The reconciler lists the sources of a Mysql that has their user, and reconciles each by itself.
+    await change(JSON.stringify({ size: 3, image: 'mysql:9.0', storage: { size: '20Gi' }, ...PREPARED }));
+    cluster.applyAll([aSource({ mysql: { name: 'a' } })]);
+    const source = { namespace: 'default', name: 'orders' };
+    await reconcileSource(source, { ...ports, ownImage: async () => 'operator:1' }, deadline);
     assert.deepEqual([...used].sort(), allowed('function-rbac.yaml'));
   });
 });

@@ -13,6 +13,7 @@ import {
   verifyName,
 } from '../../src/api/object-names-labels-and-ports.ts';
 import { CONDITIONS, DATABASE_REASONS, EVENTS, STATES } from '../../src/api/reasons.ts';
+import { SOURCE_EVENT_TYPES, SOURCE_REASONS } from '../../src/api/source.ts';
 import { modelledTenants } from '../../src/dev/fakes/mysql/index.ts';
 import { SUBCOMMANDS } from '../../src/plugin/subcommands.ts';
 import { archiveVariables, reconcilerVariables, resyncVariables } from '../../src/runtime/config.ts';
@@ -61,6 +62,8 @@ export async function surface(): Promise<Readonly<Record<string, readonly string
     fields: fieldsIn('crds/mysql.yaml'),
     'fields of a MysqlDatabase': fieldsIn('crds/mysqldatabase.yaml'),
     'reasons of a MysqlDatabase': Object.keys(DATABASE_REASONS),
+    'fields of a MysqlSource': fieldsIn('crds/mysqlsource.yaml'),
+    'reasons of a MysqlSource': Object.keys(SOURCE_REASONS),
     states: Object.keys(STATES),
     conditions: Object.entries(CONDITIONS).flatMap(([type, { reasons }]) => [
       type,
@@ -69,7 +72,7 @@ export async function surface(): Promise<Readonly<Record<string, readonly string
     'reasons of Events': Object.keys(EVENTS),
     labels: Object.values(LABEL),
     annotations: Object.values(ANNOTATION),
-    'event types': [NOTIFICATION, RESYNC],
+    'event types': [NOTIFICATION, RESYNC, ...Object.values(SOURCE_EVENT_TYPES)],
     'objects of a Mysql': [
       ...objects,
       `CronJob ${backupName('db')}`,

@@ -28,7 +28,12 @@ export interface ControlPlane extends AsyncDisposable {
   restartApiServer(): Promise<void>;
 }
 
-const MANIFESTS = ['crds/mysql.yaml', 'crds/mysqldatabase.yaml', 'knative/base/source-rbac.yaml'];
+const MANIFESTS = [
+  'crds/mysql.yaml',
+  'crds/mysqldatabase.yaml',
+  'crds/mysqlsource.yaml',
+  'knative/base/source-rbac.yaml',
+];
 
 /** Returns the objects in a file of the repository. */
 export const manifestsIn = (path: string) =>
@@ -76,7 +81,9 @@ export async function aControlPlane(): Promise<ControlPlane> {
       request({ method: 'GET', path, query: { limit: '1' } }).then(() => true),
     );
   const crdsServed = async (): Promise<void> => {
-    await Promise.all([served(collectionPath('Mysql')), served(collectionPath('MysqlDatabase'))]);
+    await Promise.all(
+      (['Mysql', 'MysqlDatabase', 'MysqlSource'] as const).map((kind) => served(collectionPath(kind))),
+    );
   };
   await served('/api/v1/namespaces/default');
   for (const body of MANIFESTS.flatMap(manifestsIn).filter(({ kind }) => kind !== 'ServiceAccount'))

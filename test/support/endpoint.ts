@@ -36,7 +36,7 @@ export async function anEndpoint(): Promise<Endpoint> {
   const namespace = `contract-${randomBytes(4).toString('hex')}`;
   await send({ method: 'POST', path: '/api/v1/namespaces', body: { metadata: { name: namespace } } });
   cleanup.defer(async () => void (await send({ method: 'DELETE', path: `/api/v1/namespaces/${namespace}` })));
-  for (const kind of ['mysql', 'mysqldatabase']) await installCrd(send, namespace, kind);
+  for (const kind of ['mysql', 'mysqldatabase', 'mysqlsource']) await installCrd(send, namespace, kind);
   const resources = cleanup.move();
   return {
     real: kubeconfig === real,

@@ -16,6 +16,7 @@ import {
   DOORBELL_PORT,
   GROUP_PORT_57,
   jobSelector,
+  LABEL,
   METRICS_PORT,
   networkPolicyName,
   POOLER_STATUS_PORT,
@@ -25,6 +26,7 @@ import {
   SQL_PORT,
   selectorLabels,
 } from '../../api/object-names-labels-and-ports.ts';
+import { admitsSources } from '../../api/source.ts';
 import type { DesiredSettings } from './operator-settings-types.ts';
 import { ownedMetadata } from './owner-references.ts';
 
@@ -115,6 +117,7 @@ export function networkPolicy(kind: PodKind, mysql: Mysql, settings: DesiredSett
   const members = { podSelector: { matchLabels: selectorLabels(name) } };
   const jobs = { podSelector: { matchLabels: jobSelector(name) } };
   const pooler = { podSelector: { matchLabels: poolerSelector(name) } };
+  const sources = admitsSources(spec) ? [{ podSelector: { matchLabels: { [LABEL.sourceOf]: name } } }] : [];
   // The pods of the reconciler and the archiver have this label with and without Knative.
   const operator: NetworkPolicyPeer = {
     namespaceSelector: { matchLabels: { [NAMESPACE]: settings.namespace ?? 'mysql-operator' } },
@@ -131,7 +134,7 @@ export function networkPolicy(kind: PodKind, mysql: Mysql, settings: DesiredSett
         ...from([members], SQL_PORT, GROUP_PORT_57, ADMIN_PORT),
         ...from([operator], SQL_PORT, DOORBELL_PORT, ADMIN_PORT),
         ...from([jobs], SQL_PORT, ADMIN_PORT),
-        ...from([pooler, ...clients], SQL_PORT),
+        ...from([pooler, ...sources, ...clients], SQL_PORT),
         ...from(metrics, METRICS_PORT),
       ],
       egress: [

@@ -39,6 +39,7 @@ import { readOwnedObjects } from './owned-objects.ts';
 import { wasSteady } from './partial-member-reports.ts';
 import { readPasswords } from './read-password-secrets.ts';
 import { reviewIfChanged } from './review-accounts.ts';
+import { readSourcesOf } from './sources.ts';
 import { warningsOf } from './warning-events.ts';
 
 export interface Sources extends JobSources, PoolerSources {
@@ -92,10 +93,11 @@ export async function observe(
     // A cached certificate needs no renewal, because it was checked when it was read.
     cached ? undefined : newPair(mysql, children.tls, givenTls, sources),
   ]);
-  const [doorbells, poolers, accounts] = await Promise.all([
+  const [doorbells, poolers, accounts, eventSources] = await Promise.all([
     readDoorbells({ pods: allPods, sleepRecord, reports }, sources.doorbell, signal),
     testPoolerPodLogins(poolerPods, { mysql, reports, access, sleepRecord }, sources, signal),
     reviewIfChanged({ mysql, children, bindings, passwords, pods, reports, access }, members, signal),
+    readSourcesOf(mysql, cluster, signal),
   ]);
   return {
     mysql,
@@ -117,6 +119,7 @@ export async function observe(
     sleepRecord,
     doorbells,
     poolers,
+    ...(eventSources && { sources: eventSources }),
     podDefaults: sources.settings?.podDefaults,
     operator: sources.operator,
     at: clock(),

@@ -14,6 +14,7 @@ import type { TlsKeyPair } from '../desired/validate-tls-key-pair.ts';
 import type { SeenPooler } from '../features/pooler/observe.ts';
 import type { SeenDoorbell } from '../features/sleep/observe-doorbells.ts';
 import type { Jobs, SeenBackup } from './jobs.ts';
+import type { SeenSource } from './sources.ts';
 
 /** Describes the running reconciler process. */
 /**
@@ -76,6 +77,8 @@ export interface Observed {
   readonly sleepRecord: SleepRecord | undefined;
   readonly doorbells: readonly SeenDoorbell[];
   readonly poolers?: readonly SeenPooler[];
+  /** The Mysql's MysqlSources. They are read only if it has their user. */
+  readonly sources?: readonly SeenSource[];
   readonly podDefaults?: PodDefaults | undefined;
   readonly operator?: Operator | undefined;
   /** The time of the observation, from the injected clock. */

@@ -4,7 +4,9 @@
  * pods, so each of those makes the reconciler scan for unreconciled specs.
  */
 import { type MysqlRef, refOf } from '../../api/object-names-labels-and-ports.ts';
+import { hasUnreconciledEdit } from '../../api/source.ts';
 import type { Cluster } from '../../kubernetes/client-interface.ts';
+import { readSources } from '../../kubernetes/list-sources.ts';
 import type { ReconcileResult } from '../../runtime/server/reconcile-result.ts';
 import { unreconciledEdit } from './unreconciled-edits.ts';
 
@@ -14,11 +16,15 @@ import { unreconciledEdit } from './unreconciled-edits.ts';
  */
 export const PAGE_SIZE = 200;
 
-/** Queues every Mysql that has an unreconciled edit. Throws Retryable or Permanent if the list fails. */
+/**
+ * Queues every Mysql and MysqlSource that has an unreconciled edit. Throws Retryable or Permanent if a list
+ * fails.
+ */
 export async function enqueueMissedEdits(
   cluster: Cluster,
   enqueue: (ref: MysqlRef) => void,
   signal: AbortSignal,
+  enqueueSource: (ref: MysqlRef) => void = () => undefined,
 ): Promise<ReconcileResult> {
   let missed = 0;
   for await (const page of cluster.pages('Mysql', { limit: PAGE_SIZE }, signal))
@@ -26,6 +32,8 @@ export async function enqueueMissedEdits(
       missed += 1;
       enqueue(refOf(mysql));
     }
+  for (const source of await readSources(cluster, undefined, signal))
+    if (hasUnreconciledEdit(source)) enqueueSource(refOf(source));
   const message = `the adapter was replaced: ${missed} Mysqls have changes that are not reconciled`;
   return { state: 'Resynced', message, uid: undefined, writes: 0, again: false, failure: undefined };
 }

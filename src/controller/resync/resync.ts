@@ -13,6 +13,7 @@
 import { conditionOf, isArchived, type Mysql } from '../../api/mysql.ts';
 import { LABEL, type MysqlRef, refKey, refOf } from '../../api/object-names-labels-and-ports.ts';
 import { isAsleep } from '../../api/sleep-state-annotation.ts';
+import { sourceSubject } from '../../api/source.ts';
 import { asFailure, type Failure } from '../../errors.ts';
 import type { Cluster } from '../../kubernetes/client-interface.ts';
 import type { Post } from '../../runtime/event/post.ts';
@@ -20,6 +21,7 @@ import { TENANT_SCAN_SUBJECT } from '../../runtime/event/queue-job-types.ts';
 import { UnwatchedChangeDetector } from './detect-changed-unwatched-objects.ts';
 import { isHourlyReconcileSlot } from './hourly-reconcile-slots.ts';
 import { reasonToReconcile } from './needs-reconcile.ts';
+import { SourceChangeDetector } from './source-changes.ts';
 import { TenantChangeDetector } from './tenant-changes.ts';
 import { WorkloadSummaries } from './workload-summary.ts';
 
@@ -71,6 +73,7 @@ export async function resync(options: ResyncOptions, signal: AbortSignal): Promi
   const { cluster, post, postToArchive, clock, period, concurrency, all, onUndelivered } = options;
   const now = clock();
   const summaries = new WorkloadSummaries();
+  const sources = new SourceChangeDetector();
   const tally = { mysqls: 0, settled: 0, delivered: 0, undelivered: 0 };
   let failure: Failure | undefined;
   const [survey] = await Promise.all([
@@ -80,9 +83,11 @@ export async function resync(options: ResyncOptions, signal: AbortSignal): Promi
     each(cluster.pages('StatefulSet', { labels: OPERATOR_LABELS, limit: PAGE_SIZE }, signal), (set) =>
       summaries.addStatefulSet(set),
     ),
-    each(cluster.pages('Pod', { labels: OPERATOR_LABELS, limit: PAGE_SIZE }, signal), (pod) =>
-      summaries.addPod(pod),
-    ),
+    each(cluster.pages('Pod', { labels: OPERATOR_LABELS, limit: PAGE_SIZE }, signal), (pod) => {
+      summaries.addPod(pod);
+      sources.addPod(pod);
+    }),
+    sources.list(cluster, signal),
   ]);
 
   const needsReconcile = (mysql: Mysql): boolean =>
@@ -108,6 +113,7 @@ export async function resync(options: ResyncOptions, signal: AbortSignal): Promi
       // A Mysql that is being deleted is left to garbage collection.
       if (mysql.metadata.deletionTimestamp) continue;
       tally.mysqls += 1;
+      sources.addMysql(mysql);
       if (mysql.status?.backup?.behindSince && !isDown(mysql)) late.push(refOf(mysql));
       else if (isArchived(mysql) && (all || isCheckDue(mysql, now, period))) toCheck.push(refOf(mysql));
       if (!(await survey?.check(mysql, signal)) && !needsReconcile(mysql)) {
@@ -119,6 +125,8 @@ export async function resync(options: ResyncOptions, signal: AbortSignal): Promi
     }
   }
   if (survey?.newlyRefused.length) await begin(deliver(TENANT_SCAN_SUBJECT));
+  const isDue = (uid: string): boolean => all || isHourlyReconcileSlot(uid, now, period);
+  for (const ref of sources.toReconcile(isDue)) await begin(deliver(sourceSubject(ref)));
   // Comparing versions takes a request for each object, so it comes after the other events have been sent.
   const { changed, uncompared, failure: unread } = await versions.compare(cluster, signal);
   tally.settled -= changed.size;
@@ -132,6 +140,7 @@ export async function resync(options: ResyncOptions, signal: AbortSignal): Promi
     ...tally,
     late: late.length,
     ...(uncompared > 0 && { uncompared }),
+    ...(sources.failure && { failure: `MysqlSources were not checked: ${sources.failure.message}` }),
     ...(unread && { failure: `Secrets were not compared: ${unread.message}` }),
     ...(failure && { failure: `MysqlDatabases were not checked: ${failure.message}` }),
   };

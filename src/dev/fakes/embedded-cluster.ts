@@ -4,7 +4,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { CRD, DATABASE_CRD } from '../paths.ts';
+import { CRD, DATABASE_CRD, SOURCE_CRD } from '../paths.ts';
 import { SimulatedAgentManager } from './agent/index.ts';
 import { Buckets, JobPodRuntime } from './backup/index.ts';
 import {
@@ -87,7 +87,7 @@ export class EmbeddedCluster extends KubernetesCluster {
   }
 
   installCrd(): void {
-    crd ??= [CRD, DATABASE_CRD].flatMap((file) => parseManifest(readFileSync(file, 'utf8')));
+    crd ??= [CRD, DATABASE_CRD, SOURCE_CRD].flatMap((file) => parseManifest(readFileSync(file, 'utf8')));
     this.applyAll(crd.map((object) => copy(object)));
   }
 }

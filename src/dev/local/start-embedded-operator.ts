@@ -48,6 +48,7 @@ import { describeApiWrite } from './output/describe-api-writes.ts';
 import { newJobStepOutcomes } from './output/describe-job-outcomes.ts';
 import type { Printer } from './output/printer.ts';
 import { servePage } from './page/server.ts';
+import { EVENT_DISPLAY, serveEventDisplay, showSources } from './show-sources.ts';
 import { realServers, type Servers } from './start-real-mysql-servers.ts';
 import { suspendable } from './suspend-event-source.ts';
 import { connectOnce } from './test-primary-connection.ts';
@@ -146,7 +147,9 @@ export async function startEmbedded(options: StartOptions, show: Printer): Promi
   });
   cleanup.defer(async () => void (await archive.close()));
   const archiveSink = `http://127.0.0.1:${archive.port}/`;
-  servers?.connect(cluster.api, { [config.notifyUrl]: sink, [config.archiveUrl]: archiveSink });
+  const display = cleanup.use(await serveEventDisplay(show));
+  const names = { [config.notifyUrl]: sink, [config.archiveUrl]: archiveSink, [EVENT_DISPLAY]: display.url };
+  servers?.connect(cluster.api, names, api.kubeconfig);
   const callArchive = cloudEventPoster({
     sink: new URL(archiveSink),
     type: NOTIFICATION,
@@ -180,6 +183,7 @@ export async function startEmbedded(options: StartOptions, show: Printer): Promi
   cleanup.use(page);
   cleanup.defer(showReadiness(cluster, show, servers));
   cleanup.defer(showDatabases(cluster, show));
+  cleanup.defer(showSources(cluster, show, servers !== undefined));
   cleanup.defer(showSteps(cluster, show));
   if (!servers) cleanup.defer(simulateWrites(cluster));
   cleanup.defer(cluster.run());

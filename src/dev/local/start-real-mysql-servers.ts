@@ -52,9 +52,9 @@ export interface Servers extends AsyncDisposable {
   readonly read: ArchivePorts['read'];
   /**
    * Lets the pods' processes resolve the Services of `api`. `names` maps further in-cluster addresses to
-   * their local replacements.
+   * their local replacements. The pods of MysqlSources reach the API through `kubeconfig`.
    */
-  connect(api: Api, names: Readonly<Record<string, string>>): void;
+  connect(api: Api, names: Readonly<Record<string, string>>, kubeconfig: string): void;
   /** Returns the local port that forwards to the primary of a Mysql. */
   primaryPort(ref: MysqlRef): Promise<number>;
   readPort(ref: MysqlRef): Promise<number>;
@@ -84,6 +84,7 @@ async function startServers(
   const store = cleanup.use(await serveStore({ buckets: (name) => buckets.find(name) }));
   let api: Api | undefined;
   let names: Readonly<Record<string, string>> = {};
+  let kubeconfig = '';
   const ports = new Map<string, Promise<ServicePort>>();
   const reach = async (namespace: string, service: string, first = 0): Promise<number> => {
     if (!api) throw new Error('there is no cluster yet');
@@ -106,6 +107,8 @@ async function startServers(
       resolve: (text) => {
         const known = names[text];
         if (known) return known;
+        // A source's settings are JSON, with the addresses of its sinks inside.
+        if (text.startsWith('{')) return text.replace(/(?<="url":")[^"]+/g, (url) => names[url] ?? url);
         // Replace a Service's in-cluster address, `name.namespace.svc:port`, with a comma-separated list of
         // its pods' local addresses.
         return withLocalMembers(text).replace(
@@ -120,7 +123,8 @@ async function startServers(
       // POD_CGROUPS is set by test/workload/local.ts.
       cgroups: JSON.parse(process.env.POD_CGROUPS ?? '{}'),
       // A test can set ARCHIVE_EVERY and REPEAT, so that it need not wait for the agent's usual intervals.
-      env: () => ({
+      env: (container) => ({
+        ...(container === 'source' && { KUBECONFIG: kubeconfig }),
         STORE_ENDPOINT: store.url,
         ...(process.env.ARCHIVE_EVERY && { ARCHIVE_EVERY: process.env.ARCHIVE_EVERY }),
         ...(process.env.REPEAT && { REPEAT: process.env.REPEAT }),
@@ -148,7 +152,8 @@ async function startServers(
         { ...member, address: LOOPBACK_HOST },
         ...rest,
       ),
-    connect(served, known) {
+    connect(served, known, file) {
+      kubeconfig = file;
       api = served;
       names = known;
     },

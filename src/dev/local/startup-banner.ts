@@ -42,6 +42,7 @@ a switchover             kubectl delete pod ${PRIMARY}
 a failover               kubectl delete pod ${PRIMARY} --force
 a full outage            kubectl delete pod --all --force
 Add a database           ${applyCommand('mysqldatabase-sample.yaml')}
+Print its row changes    ${applyCommand('mysqlsource-sample.yaml')}
 Back it up               ${applyCommand('mysql-backup.yaml')}
 after a rolling update   kubectl wait mysql/mysql-sample --for=condition=Protected --timeout=300s
 back it up again         kubectl create job mysql-sample-backup-now --from=cronjob/mysql-sample-backup

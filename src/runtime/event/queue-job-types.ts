@@ -1,5 +1,6 @@
 /** Defines the kinds of work that an event can put into the queue. */
 import { DATABASE_PLURAL, GROUP, type MysqlRef, refKey } from '../../api/object-names-labels-and-ports.ts';
+import { sourceSubject } from '../../api/source.ts';
 
 /**
  * A job that searches all Mysqls for those that need a reconcile.
@@ -11,7 +12,10 @@ export type ScanJob =
   | { readonly kind: 'scanTenants' }
   | { readonly kind: 'scanMissedEvents'; readonly namespace: string };
 
-export type QueueJob = { readonly kind: 'reconcile'; readonly ref: MysqlRef } | ScanJob;
+export type QueueJob =
+  | { readonly kind: 'reconcile'; readonly ref: MysqlRef }
+  | { readonly kind: 'reconcileSource'; readonly ref: MysqlRef }
+  | ScanJob;
 
 export const reconcileJob = (ref: MysqlRef): QueueJob => ({ kind: 'reconcile', ref });
 
@@ -32,6 +36,8 @@ export function subjectOfJob(job: QueueJob): MysqlRef {
   switch (job.kind) {
     case 'reconcile':
       return job.ref;
+    case 'reconcileSource':
+      return sourceSubject(job.ref);
     case 'scanTenants':
       return TENANT_SCAN_SUBJECT;
     case 'scanMissedEvents':

@@ -15,7 +15,10 @@ import {
   type MysqlRef,
   parsePodName,
   refKey,
+  SOURCE_KIND,
+  SOURCE_PLURAL,
 } from '../../api/object-names-labels-and-ports.ts';
+import { sourceOfName } from '../../api/source.ts';
 import { type QueueJob, reconcileJob, TENANT_SCAN_SUBJECT } from './queue-job-types.ts';
 import { WATCHED } from './watched-kinds.ts';
 
@@ -54,6 +57,8 @@ export type EventRoute =
     }
   /** An event about a MysqlDatabase, or the resync's request to scan all of them. */
   | { readonly is: 'tenants'; readonly trigger: string }
+  /** An event about a MysqlSource or its pod. */
+  | { readonly is: 'source'; readonly ref: MysqlRef; readonly trigger: string }
   /** An event about a pod of the ApiServerSource's adapter, whose replacement may have lost other events. */
   | { readonly is: 'adapter'; readonly trigger: string; readonly namespace: string }
   /** A valid event that concerns no Mysql: it is about another kind, or about a pod that is not a member. */
@@ -61,14 +66,15 @@ export type EventRoute =
   | { readonly is: 'malformed'; readonly why: string };
 
 /**
- * The operator's own event types. Their subject is `namespace/name` of a Mysql, and anyone may post them by
- * hand.
+ * The operator's own event types. Their subject is `namespace/name` of a Mysql, or
+ * `namespace/name.mysqlsource` of a MysqlSource, and anyone may post them by hand.
  */
 export const NOTIFICATION = 'com.example.mysql.nudge';
 export const RESYNC = 'com.example.mysql.resync';
 const KINDS: ReadonlyMap<string, string> = new Map([
   ['mysqls', KIND],
   [DATABASE_PLURAL, DATABASE_KIND],
+  [SOURCE_PLURAL, SOURCE_KIND],
   ['pods', 'Pod'],
   ['jobs', 'Job'],
   ...WATCHED.map(({ plural, kind }) => [plural, kind] as const),
@@ -109,6 +115,8 @@ export function queueJobsFor(concern: Extract<EventRoute, { trigger: string }>):
         main: reconcileJob(concern.ref),
         background: concern.isDeleted ? scanTenants : concern.also && reconcileJob(concern.also),
       };
+    case 'source':
+      return { main: { kind: 'reconcileSource', ref: concern.ref } };
     case 'tenants':
       return { main: scanTenants };
     case 'adapter':
@@ -125,6 +133,8 @@ function fromSubject({ type, subject }: ReceivedEvent): EventRoute {
     };
   }
   if (subject === refKey(TENANT_SCAN_SUBJECT)) return { is: 'tenants', trigger: type };
+  const source = sourceOfName(name);
+  if (source) return { is: 'source', ref: { namespace, name: source }, trigger: type };
   return { is: 'mysql', ref: { namespace, name }, trigger: type };
 }
 
@@ -150,16 +160,10 @@ function fromAdapter(event: ReceivedEvent, ownNamespace: string | undefined): Ev
     };
   const trigger = `${event.type} ${kind}`;
   if (kind === DATABASE_KIND && apiVersion === API_VERSION) return { is: 'tenants', trigger };
+  const source = sourceConcerned(kind, apiVersion, name);
+  if (source) return { is: 'source', ref: { namespace, name: source }, trigger };
   const watched = WATCHED.find((one) => one.kind === kind && one.apiVersion === apiVersion);
-  if (watched) {
-    const owner = watched.suffix ? name.replace(watched.suffix, '') : name;
-    return {
-      is: 'mysql',
-      ref: { namespace, name: owner },
-      trigger,
-      ...(watched.isSuffixOptional && owner !== name && { also: { namespace, name } }),
-    };
-  }
+  if (watched) return toOwner(watched, { namespace, name }, trigger);
   const isPod = kind === 'Pod' && apiVersion === 'v1';
   // Recognise a pod of Knative's ApiServerSource adapter by the five random characters that end the names of
   // a Deployment's pods. A member of a Mysql named `apiserversource-…` ends in a shorter ordinal instead.
@@ -175,4 +179,25 @@ function fromAdapter(event: ReceivedEvent, ownNamespace: string | undefined): Ev
   return cluster
     ? { is: 'mysql', ref: { namespace, name: cluster }, trigger, ...ofJob, ...also }
     : { is: 'nobody', why: `${kind} ${namespace}/${name} belongs to no Mysql`, ...ofJob };
+}
+
+/** Returns the name of the MysqlSource that an object is, or whose pod it is. */
+function sourceConcerned(kind: string, apiVersion: string | undefined, name: string): string | undefined {
+  if (kind === SOURCE_KIND && apiVersion === API_VERSION) return name;
+  return kind === 'Pod' && apiVersion === 'v1' ? sourceOfName(name) : undefined;
+}
+
+/** Returns the route of an event about an object that is named after its Mysql. */
+function toOwner(
+  { suffix, isSuffixOptional }: (typeof WATCHED)[number],
+  object: MysqlRef,
+  trigger: string,
+): EventRoute {
+  const owner = suffix ? object.name.replace(suffix, '') : object.name;
+  return {
+    is: 'mysql',
+    ref: { namespace: object.namespace, name: owner },
+    trigger,
+    ...(isSuffixOptional && owner !== object.name && { also: object }),
+  };
 }

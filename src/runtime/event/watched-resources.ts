@@ -24,6 +24,7 @@ export const WATCHED_RESOURCES: readonly WatchedResource[] = [
   // Knative's adapter exits on an unknown API version, but skips an unknown kind of a known one until its
   // next start.
   { kind: 'MysqlDatabase', isOptional: true },
+  { kind: 'MysqlSource', isOptional: true },
   { kind: 'Pod', matchLabels: { app: 'mysql' } },
   // A Job whose pod is refused causes no other event.
   { kind: 'Job', matchLabels: MANAGED },

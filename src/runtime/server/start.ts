@@ -22,6 +22,8 @@ export interface ServerOptions
     WorkerLimits,
     Pick<AppOptions, 'promise' | 'jobOwner' | 'adapterNamespace' | 'onResync'> {
   readonly reconcile: (ref: MysqlRef, signal: AbortSignal) => Promise<ReconcileResult>;
+  /** Reconciles a MysqlSource. A server without it, such as the archiver, ignores events about those. */
+  readonly reconcileSource?: ServerOptions['reconcile'];
   /** Runs a scan of all Mysqls. A server without it, such as the archiver, ignores requests for a scan. */
   readonly scan?: (job: ScanJob, signal: AbortSignal) => Promise<ReconcileResult>;
   readonly log: Logger;
@@ -43,6 +45,7 @@ export interface RunningServer {
   readonly port: number;
   /** Queues a reconcile of the Mysql, as if an event about it had arrived. */
   enqueue(ref: MysqlRef, trigger: string): void;
+  enqueueSource(ref: MysqlRef, trigger: string): void;
   /**
    * Stops accepting events, and waits for running and queued reconciles until the drain deadline. Returns
    * true if all of them ended in time.
@@ -57,20 +60,22 @@ export interface RunningServer {
  */
 const KEEP_ALIVE_MS = 120_000;
 
-const SCAN_IGNORED: ReconcileResult = {
+const ignore = async (): Promise<ReconcileResult> => ({
   state: 'Gone',
   message: 'the event names no Mysql',
   uid: undefined,
   writes: 0,
   again: false,
   failure: undefined,
-};
+});
 
 /** Starts the server. Throws Permanent if it cannot listen on the port. */
 export async function startServer(options: ServerOptions): Promise<RunningServer> {
-  const { log, port, host, reconcile, scan = async () => SCAN_IGNORED } = options;
-  const run = (job: QueueJob, signal: AbortSignal): Promise<ReconcileResult> =>
-    job.kind === 'reconcile' ? reconcile(job.ref, signal) : scan(job, signal);
+  const { log, port, host, reconcile, reconcileSource = ignore, scan = ignore } = options;
+  const run = (job: QueueJob, signal: AbortSignal): Promise<ReconcileResult> => {
+    if (job.kind === 'reconcile') return reconcile(job.ref, signal);
+    return job.kind === 'reconcileSource' ? reconcileSource(job.ref, signal) : scan(job, signal);
+  };
   const queue = new Queue({ ...options, run: withDeadlineAndLog(run, log, options.reconcileDeadline) });
   const server = createServer({ keepAliveTimeout: KEEP_ALIVE_MS });
   const unanswered = new Set<ServerResponse>();
@@ -108,5 +113,7 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
   // Ignore a failure of the reconcile, because it has already been logged.
   const enqueue = (ref: MysqlRef, trigger: string): void =>
     void queue.enqueue(reconcileJob(ref), trigger).catch(() => undefined);
-  return { port: (server.address() as AddressInfo).port, enqueue, close };
+  const enqueueSource = (ref: MysqlRef, trigger: string): void =>
+    void queue.enqueue({ kind: 'reconcileSource', ref }, trigger).catch(() => undefined);
+  return { port: (server.address() as AddressInfo).port, enqueue, enqueueSource, close };
 }

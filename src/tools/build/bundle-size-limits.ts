@@ -30,6 +30,7 @@ export const MAX_BUNDLE_BYTES: Readonly<Record<BundleName, number>> = {
   doorbell: bytesWithin(BUNDLE_BUDGET_MS, 0.561),
   agent: bytesWithin(BUNDLE_BUDGET_MS, 0.14),
   pooler: bytesWithin(BUNDLE_BUDGET_MS, 0.466),
+  source: bytesWithin(BACKGROUND_BUDGET_MS, 0.127),
   watch: bytesWithin(BACKGROUND_BUDGET_MS, 0.127),
   mysql2: bytesWithin(BUNDLE_BUDGET_MS, 0.097),
   kubeconfig: bytesWithin(BUNDLE_BUDGET_MS, 0.15),

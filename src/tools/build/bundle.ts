@@ -7,7 +7,16 @@ import { writeScripts } from './pack-pod-scripts.ts';
 export const FUNCTIONS = ['reconcile', 'archive', 'resync'] as const;
 export type FunctionName = (typeof FUNCTIONS)[number];
 /** The programs in the operator's image. Each has its entry point in functions/NAME/main.ts. */
-export const PROGRAMS = [...FUNCTIONS, 'backup', 'seed', 'doorbell', 'agent', 'pooler', 'watch'] as const;
+export const PROGRAMS = [
+  ...FUNCTIONS,
+  'backup',
+  'seed',
+  'doorbell',
+  'agent',
+  'pooler',
+  'source',
+  'watch',
+] as const;
 export type ProgramName = (typeof PROGRAMS)[number];
 
 /**

@@ -67,6 +67,7 @@ async function main({ check = false }): Promise<number> {
   const generated = {
     ...(await ofKind('Mysql', 'mysql')),
     ...(await ofKind('MysqlDatabase', 'database')),
+    ...(await ofKind('MysqlSource', 'source')),
     'docs/design/legacy.md': legacyTable(fileURLToPath(at(''))),
     'docs/reference/states.md': statesAndConditionsPage(),
     'docs/reference/environment.md': environmentVariablesPage(),

@@ -43,7 +43,7 @@ export const metricsReferencePage = (
     '',
     '## Series',
     '',
-    'Each has the labels `namespace` and `name` of its Mysql. Times are in seconds since 1970.',
+    'Each has the labels `namespace` and `name` of its Mysql or MysqlSource. Times are in seconds since 1970.',
     '',
     ...table(
       ['Series', 'Additional labels', 'Value'],

@@ -1,5 +1,6 @@
 /** Generates the reference page on states, conditions and Event reasons. */
 import { CONDITIONS, DATABASE_REASONS, EVENTS, STATES } from '../../api/reasons.ts';
+import { SOURCE_REASONS } from '../../api/source.ts';
 import { WAITS } from '../../api/state-wait-descriptions.ts';
 import { capital, table } from './markdown-table.ts';
 
@@ -66,5 +67,11 @@ export const statesAndConditionsPage = (): string =>
     'A [MysqlDatabase](../user/databases.md) has one condition, Ready. Its status is `False` unless the table says otherwise.',
     '',
     ...table(['Reason', 'Meaning'], sentences(DATABASE_REASONS)),
+    '',
+    '## MysqlSource',
+    '',
+    'These are the reasons of the Ready condition of a [MysqlSource](../user/sources.md). Its status is `False` unless the table says otherwise.',
+    '',
+    ...table(['Reason', 'Meaning'], sentences(SOURCE_REASONS)),
     '',
   ].join('\n');

@@ -74,7 +74,7 @@ export async function release(options: ReleaseOptions): Promise<Released> {
   const sample = readFileSync(join(root, 'crds/samples/mysql-sample.yaml'), 'utf8');
   const license = readFileSync(join(root, 'LICENSE'));
   const files: Readonly<Record<string, string | Buffer>> = {
-    'mysql-operator-crd.yaml': `# Whoever deletes this deletes every Mysql and MysqlDatabase.\n${crd}`,
+    'mysql-operator-crd.yaml': `# Whoever deletes this deletes every Mysql, MysqlDatabase and MysqlSource.\n${crd}`,
     'mysql-operator.yaml': `# mysql-operator ${version}. mysql-operator-crd.yaml comes first.\n${released}`,
     'mysql-operator-without-knative.yaml': `# mysql-operator ${version}, in place of mysql-operator.yaml. mysql-operator-crd.yaml comes first.\n${withoutKnative}`,
     'mysql-operator-policy.yaml': policy,

@@ -70,6 +70,13 @@ const metadata = ({ version, image, sample }: ChartSource) => ({
         displayName: 'MySQL database',
         description: 'A database and its users on a Mysql, which may be in another namespace',
       },
+      {
+        kind: 'MysqlSource',
+        version: 'v1alpha1',
+        name: 'mysqlsources.example.com',
+        displayName: 'MySQL source',
+        description: 'Sends the row changes of a Mysql as CloudEvents',
+      },
     ]),
     'artifacthub.io/crdsExamples': `- ${sample.trimEnd().replaceAll('\n', '\n  ')}\n`,
   },
@@ -324,8 +331,8 @@ const withValues = (operator: string, image: string): string => {
 };
 
 const crdTemplate = (crd: string): string =>
-  replaceRequired(verbatim(crd), [
-    ['\nmetadata:\n', '\nmetadata:\n  annotations:\n    helm.sh/resource-policy: keep\n'],
+  replaceRequired(verbatim(crd).replace(/\nmetadata:\n(?! {2}annotations:)/g, '$&  annotations:\n'), [
+    ['\nmetadata:\n  annotations:\n', '\nmetadata:\n  annotations:\n    helm.sh/resource-policy: keep\n'],
   ]);
 
 const monitoringTemplate = (monitoring: string): string => {

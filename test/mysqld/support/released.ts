@@ -95,7 +95,11 @@ export async function aReleasedOperator(release: string = FIRST_RELEASE_OF.modes
   });
   stack.defer(async () => void (await archiver.close()));
   const { notifyUrl, archiveUrl } = readConfig({}, undefined);
-  servers.connect(cluster.api, { [notifyUrl]: sink, [archiveUrl]: `http://127.0.0.1:${archiver.port}/` });
+  servers.connect(
+    cluster.api,
+    { [notifyUrl]: sink, [archiveUrl]: `http://127.0.0.1:${archiver.port}/` },
+    api.kubeconfig,
+  );
   stack.defer(new EventSources(cluster, { source: api.url, sink }).run());
   stack.defer(cluster.run());
   const owned = stack.move();

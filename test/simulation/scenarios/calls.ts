@@ -42,6 +42,8 @@ export function interceptCluster(cluster: Cluster, around: Around): Cluster {
       around(call('getMetadata', false, kind, namespace, name), (on = cluster) =>
         on.getMetadata(kind, namespace, name, signal),
       ),
+    // Only the reconcile of a MysqlSource reads other kinds.
+    getReferenced: (reference, signal) => cluster.getReferenced(reference, signal),
     list: (kind, namespace, labels, signal) =>
       around(call('list', false, kind, namespace, ''), (on = cluster) =>
         on.list(kind, namespace, labels, signal),

@@ -5,10 +5,12 @@ import { ANNOTATION, doorbellName } from '../../../api/object-names-labels-and-p
 import { isReady } from '../../../api/pod-readiness.ts';
 import { containerStatusesOf } from '../../../api/pod-termination-times.ts';
 import type { State } from '../../../api/reasons.ts';
+import { isWorkingReason, readyConditionOf } from '../../../api/source.ts';
 import { TRAITS } from '../../../api/state-traits.ts';
 import { durationOf, millisOf, timestamp } from '../../../api/timestamp.ts';
 import { readValue } from '../../../mysql/agent-protocol/agent-published-values.ts';
 import type { NotIdleReason } from '../../../mysql/agent-protocol/idle-detection-codecs.ts';
+import { contains, parseGtidSet } from '../../../mysql/gtid.ts';
 import { secretHasValues, suppliedPasswordEntries } from '../../desired/credentials-secret.ts';
 import { isOwnedBy } from '../../desired/owner-references.ts';
 import type { Facts } from '../../facts/facts.ts';
@@ -105,12 +107,26 @@ export function keptAwakeBy(facts: Facts): readonly string[] {
     spec.backup && isProtectionAwaited(protection) && `Protected is False (${protection.reason})`,
     observed.dueBackup && 'a backup is due',
     isComparisonAwaited(facts) && 'a verification needs the members',
+    ...sourcesBehind(facts).map((name) => `the MysqlSource ${name} has not delivered everything`),
     observed.jobs.isUndoing && 'an undo is running',
     unlogged.isSuspected && 'the members are being compared',
     users && !users.areSet && 'spec.users is being applied',
     members.some(({ pod }) => !pod || !isReady(pod)) && 'a member is not ready',
   ].filter((reason) => typeof reason === 'string');
 }
+
+/**
+ * Returns the names of the sources that have yet to read some of the primary's transactions. One that needs
+ * the user's help is left out, because waiting would not help.
+ */
+const sourcesBehind = ({ observed, primary }: Facts): readonly string[] =>
+  (observed.sources ?? [])
+    .filter(({ source, done }) => {
+      const isWorking = isWorkingReason(readyConditionOf(source)?.reason ?? 'Starting');
+      return isWorking && primary && !contains(parseGtidSet(done), primary.transactions);
+    })
+    .map(({ source }) => source.metadata.name)
+    .slice(0, MAX_NAMED);
 
 /**
  * True if sleep should wait for the Protected condition to become True. The excluded reasons may never clear

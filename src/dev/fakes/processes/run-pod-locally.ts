@@ -70,6 +70,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   '/app/doorbell.cjs': programPath('doorbell'),
   '/app/pooler.cjs': programPath('pooler'),
   '/app/seed.cjs': programPath('seed'),
+  '/app/source.cjs': programPath('source'),
 };
 /**
  * Returns false for a Node flag in a container's command that must be dropped locally. `--jitless` disables
@@ -113,7 +114,7 @@ export class PodProcesses implements RunningContainers {
   readonly #prepared = Promise.withResolvers<void>();
   /**
    * The local `host:port` that forwards to the primary's Service. It is set only in the pods that must
-   * follow that Service through a failover or a sleep: those of doorbells, poolers and undos.
+   * follow that Service through a failover or a sleep: those of doorbells, poolers, sources and undos.
    */
   #primary: string | undefined;
   /** The processes that `kubectl exec` is running in this pod. */
@@ -374,8 +375,8 @@ export class PodProcesses implements RunningContainers {
   async #prepare(containers: readonly JsonObject[]): Promise<void> {
     const { folder, address, book, isFree, environments, reach } = this.#options;
     await isFree;
-    const { doorbell, pooler, undo } = environments;
-    const [service, namespace] = (doorbell ?? pooler ?? undo)?.PRIMARY?.split('.') ?? [];
+    const { doorbell, pooler, source, undo } = environments;
+    const [service, namespace] = (doorbell ?? pooler ?? source ?? undo)?.PRIMARY?.split('.') ?? [];
     if (service && namespace && reach) this.#primary = `${LOOPBACK_HOST}:${await reach(namespace, service)}`;
     if (!this.#container) await book.assign(address);
     for (const name of ['run', 'tmp']) await mkdir(join(folder, name), { recursive: true });
@@ -439,7 +440,7 @@ export class PodProcesses implements RunningContainers {
       ].join('\n'),
       CGROUP: this.#cgroup?.mount ?? join(folder, 'cgroup'),
       TERMINATION_LOG: join(folder, 'termination-log'),
-      ...env(),
+      ...env(textAt(container, 'name') ?? ''),
     };
   }
 

@@ -19,6 +19,6 @@ export interface ProcessesOptions {
    * container's /sys/fs/cgroup, and `processes` is the path of cgroup.procs.
    */
   readonly cgroups?: Readonly<Record<string, { readonly mount: string; readonly processes: string }>>;
-  /** Returns additional environment variables for all containers. */
-  readonly env: () => Readonly<Record<string, string>>;
+  /** Returns additional environment variables for a container of this name. */
+  readonly env: (container: string) => Readonly<Record<string, string>>;
 }

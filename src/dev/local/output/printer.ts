@@ -159,6 +159,22 @@ export class Printer {
     );
   }
 
+  source(key: string, { status, reason, message }: Condition): void {
+    const ready = status === 'True';
+    this.#row(
+      { ...readiness(ready), subject: `MysqlSource ${key}`, text: `${reason}: ${message}` },
+      { ready, source: key, reason, message },
+    );
+  }
+
+  /** Prints an event that a MysqlSource has sent. */
+  change({ type, subject, id, data }: Readonly<Record<'type' | 'subject' | 'id' | 'data', string>>): void {
+    this.#row(
+      { what: 'change', colour: 'cyan', subject: `${type.replace(/.*\./, '')} ${subject}`, text: data },
+      { change: type, subject, id, data },
+    );
+  }
+
   /** Prints the `mysql` command that connects as root on a forwarded port, unless it was printed before. */
   client(key: string, mysql: string, port: number, password: string): void {
     const command = `${mysql} -h 127.0.0.1 -P ${port} -u root -p'${password.replaceAll("'", "'\\''")}'`;

@@ -198,7 +198,10 @@ export class Twins {
     }
   }
 
-  /** Returns a test for the written foreign keys that mean another row than in the twin, as after shifted keys. */
+  /**
+   * Returns a test for the written foreign keys that mean another row than in the twin, as after shifted
+   * keys.
+   */
   async #movedReferences(written: Delta): Promise<(cell: string) => boolean> {
     const parentOf = (cell: string) => ({ user_id: 'users', order_id: 'orders' })[cell.replace(/.* /, '')];
     if (![...written.keys()].some(parentOf)) return () => false;

@@ -1,6 +1,7 @@
 /**
  * The fake Deployment controller. It creates each Deployment's pods, and deletes outdated ones once their
- * replacements are ready. There are no ReplicaSets, so a Deployment owns its pods directly.
+ * replacements are ready, or first with the strategy Recreate. There are no ReplicaSets, so a Deployment owns
+ * its pods directly.
  */
 import { hash } from 'node:crypto';
 import type { Api } from '../api/api-verbs.ts';
@@ -11,6 +12,11 @@ import { revisionOf } from './statefulset-pods-and-claims.ts';
 import { WorkQueue } from './work-queue.ts';
 
 const MANAGER = { manager: 'kube-controller-manager' };
+
+/** True if the Deployment has the strategy Recreate, and a pod of another revision than `prefix`. */
+const mustRemoveFirst = (deployment: JsonObject, pods: readonly JsonObject[], prefix: string): boolean =>
+  at(deployment, 'spec', 'strategy', 'type') === 'Recreate' &&
+  pods.some((pod) => !nameOf(pod).startsWith(prefix));
 
 export class DeploymentController {
   readonly #api: Api;
@@ -44,7 +50,8 @@ export class DeploymentController {
     const prefix = `${revisionOf(deployment)}-`;
     const replicas = Number(at(deployment, 'spec', 'replicas') ?? 1);
     const current = pods.filter((pod) => nameOf(pod).startsWith(prefix)).slice(0, replicas);
-    if (current.length < replicas) {
+    const awaitsOldPods = mustRemoveFirst(deployment, owned, prefix);
+    if (current.length < replicas && !awaitsOldPods) {
       const names = Array.from(
         { length: owned.length + 1 },
         (_, turn) => prefix + hash('sha256', `${turn}`).slice(0, 5),
@@ -57,8 +64,9 @@ export class DeploymentController {
           fromTemplate(at(deployment, 'spec', 'template'), deployment, { name: free }),
           MANAGER,
         );
-    } else if (current.every(isReady)) {
-      for (const pod of pods) if (!current.includes(pod)) api.delete(podKind, namespace, nameOf(pod));
+    } else if (awaitsOldPods || current.every(isReady)) {
+      for (const pod of pods.filter((one) => !current.includes(one)))
+        api.delete(podKind, namespace, nameOf(pod));
     }
     const status: JsonObject = {
       observedGeneration: at(deployment, 'metadata', 'generation') ?? 1,

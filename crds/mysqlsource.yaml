@@ -1,0 +1,183 @@
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: mysqlsources.example.com
+  labels:
+    app.kubernetes.io/name: mysql-operator
+    duck.knative.dev/source: 'true'
+  annotations:
+    registry.knative.dev/eventTypes: |
+      [
+        { "type": "com.example.mysql.row.insert", "description": "A row was inserted." },
+        { "type": "com.example.mysql.row.update", "description": "A row was updated." },
+        { "type": "com.example.mysql.row.delete", "description": "A row was deleted." },
+        { "type": "com.example.mysql.table.truncate", "description": "A table was truncated." },
+        { "type": "com.example.mysql.table.ddl", "description": "A table was created, altered, renamed or dropped." }
+      ]
+spec:
+  group: example.com
+  scope: Namespaced
+  names:
+    kind: MysqlSource
+    listKind: MysqlSourceList
+    plural: mysqlsources
+    singular: mysqlsource
+    categories: [all, knative, sources]
+  versions:
+    - name: v1alpha1
+      served: true
+      storage: true
+      subresources:
+        status: {}
+      additionalPrinterColumns:
+        - { name: Mysql, type: string, jsonPath: .spec.mysql.name, description: The Mysql whose changes it sends }
+        - { name: Sink, type: string, jsonPath: .status.sinkUri, description: Where it sends them }
+        - { name: Ready, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].status', description: Whether changes reach the sink }
+        - { name: Reason, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].reason', description: Reason of the Ready condition }
+        - { name: Lag, type: integer, jsonPath: .status.lagSeconds, description: 'How far it is behind, in seconds, rounded down' }
+        - { name: Age, type: date, jsonPath: .metadata.creationTimestamp }
+      schema:
+        openAPIV3Schema:
+          type: object
+          description: A Knative source that sends each committed row change of a Mysql as a CloudEvent. It begins with the changes after it first becomes Ready.
+          required: [spec]
+          x-kubernetes-validations:
+            - rule: self.metadata.name.size() <= 40 && !self.metadata.name.contains('.')
+              message: "metadata.name may have at most 40 characters, and no dot: its pods get longer names made from it"
+          properties:
+            apiVersion: { type: string }
+            kind: { type: string }
+            metadata: { type: object }
+            spec:
+              type: object
+              description: Desired state of the source.
+              required: [mysql, tables, sink]
+              properties:
+                mysql:
+                  type: object
+                  description: The Mysql whose changes are sent. It must be in the namespace of this MysqlSource.
+                  required: [name]
+                  properties:
+                    name:
+                      type: string
+                      maxLength: 40
+                      pattern: '^[a-z]([-a-z0-9]*[a-z0-9])?$'
+                      description: Name of the Mysql.
+                      x-kubernetes-validations:
+                        - rule: self == oldSelf
+                          message: "spec.mysql.name cannot change, as the source's position belongs to one Mysql: create another MysqlSource"
+                tables:
+                  type: array
+                  minItems: 1
+                  maxItems: 200
+                  description: The tables whose changes are sent, each as DATABASE.TABLE, or DATABASE.* for all tables of a database.
+                  x-kubernetes-list-type: set
+                  items:
+                    type: string
+                    maxLength: 129
+                    x-kubernetes-validations:
+                      - rule: self.matches('^[^.*`]+[.]([*]|[^*`]+)$')
+                        message: 'a table is written as DATABASE.TABLE or DATABASE.*, without quotes'
+                      - rule: "!self.matches('^(?i:mysql|mysql_operator)[.]')"
+                        message: 'the databases mysql and mysql_operator belong to the server and the operator'
+                excludeColumns:
+                  type: array
+                  maxItems: 200
+                  description: The columns that are left out of all events, each as DATABASE.TABLE.COLUMN, or DATABASE.*.COLUMN for all tables of a database.
+                  x-kubernetes-list-type: set
+                  items:
+                    type: string
+                    maxLength: 194
+                    x-kubernetes-validations:
+                      - rule: self.matches('^[^.*`]+[.]([*]|[^*`]+)[.][^.*`]+$')
+                        message: 'a column is written as DATABASE.TABLE.COLUMN or DATABASE.*.COLUMN, without quotes'
+                sink: &destination
+                  type: object
+                  description: Where the events are posted.
+                  x-kubernetes-validations:
+                    - rule: has(self.ref) || (has(self.uri) && self.uri.matches('^https?://[^/]'))
+                      message: 'set ref, or a uri that begins with http:// or https://'
+                    - rule: "!has(self.ref) || !has(self.uri) || !self.uri.matches('^([A-Za-z][A-Za-z0-9+.-]*:|//)')"
+                      message: 'together with ref, uri must be a path'
+                  properties:
+                    ref:
+                      type: object
+                      description: A Kubernetes Service, or an object with `status.address.url`, such as a Knative Service or a Broker.
+                      required: [apiVersion, kind, name]
+                      properties:
+                        apiVersion: { type: string, maxLength: 317, pattern: '^([a-z0-9][-.a-z0-9]*/)?v[a-z0-9]+$', description: API version of the object. }
+                        kind: { type: string, maxLength: 63, pattern: '^[A-Za-z0-9]+$', description: Kind of the object. }
+                        name: { type: string, maxLength: 253, pattern: '^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$', description: Name of the object. }
+                        namespace: { type: string, maxLength: 63, description: 'If set, it must be the namespace of this MysqlSource. Use `uri` for a sink elsewhere.' }
+                    uri: { type: string, maxLength: 2048, description: 'A URL, or with `ref` a path that is added to its address.' }
+                    CACerts: { type: string, maxLength: 32768, description: "The certificates in PEM of the authorities to trust for HTTPS. Default: those of the object's address, or else the public ones." }
+                ceOverrides:
+                  type: object
+                  description: Changes to every event.
+                  properties:
+                    extensions:
+                      type: object
+                      maxProperties: 20
+                      additionalProperties: { type: string, maxLength: 256 }
+                      description: Extension attributes to add. A name has up to 20 lower-case letters and digits, and is none of the standard attributes.
+                      x-kubernetes-validations:
+                        - rule: self.all(name, name.matches('^[a-z0-9]{1,20}$'))
+                          message: 'an extension has a name of up to 20 lower-case letters and digits'
+                        - rule: >-
+                            !['id', 'source', 'specversion', 'type', 'subject', 'time', 'data', 'datacontenttype', 'datacontentencoding',
+                            'dataschema', 'schemaurl'].exists(name, name in self)
+                          message: 'an extension cannot have the name of a standard attribute, such as type or subject'
+                delivery:
+                  type: object
+                  description: Retries, and what happens to an event that the sink does not take.
+                  properties:
+                    retry: { type: integer, format: int32, minimum: 0, description: 'How often an event is sent again after a timeout, a network error, or the status 404, 408, 409, 429 or 5xx. Default: without limit.' }
+                    backoffPolicy: { type: string, enum: [exponential, linear], description: 'How the wait grows with each retry, up to 30 s. Default: exponential.' }
+                    backoffDelay: &duration
+                      type: string
+                      maxLength: 20
+                      description: 'The wait before the first retry, as an ISO 8601 duration. Default: PT0.2S.'
+                      x-kubernetes-validations:
+                        - rule: self.matches('^PT([0-9]{1,2}H)?([0-9]{1,3}M)?([0-9]{1,4}([.][0-9]{1,3})?S)?$') && self.matches('[1-9]')
+                          message: 'write a duration above zero in ISO 8601, such as PT0.5S, PT30S or PT2M'
+                    timeout: { <<: *duration, description: 'How long the sink may take to answer, as an ISO 8601 duration. Default: PT30S.' }
+                    deadLetterSink: { <<: *destination, description: 'Gets the events that the sink has refused, or whose retries are used up. Without it, such an event stops the source.' }
+            status:
+              type: object
+              description: Observed state of the source. Written by the operator only. Fields marked Internal are its bookkeeping, which your scripts and tools should not read.
+              # to Flux and other users of kstatus, an object without a status is healthy
+              default: { observedGeneration: -1 }
+              properties:
+                observedGeneration: { type: integer, format: int64, description: The generation that this status refers to. }
+                observedSkip: { type: string, description: Internal. The value of the annotation mysql.example.com/skip that this status refers to. }
+                sinkUri: { type: string, description: The URL of the sink. }
+                deadLetterSinkUri: { type: string, description: The URL of the dead-letter sink. }
+                startedAt: { type: string, format: date-time, description: When the source was first seen to have a position. It sends the changes that were committed since. }
+                lagSeconds: { type: integer, format: int32, description: 'The age of the transaction that is being delivered, rounded down to 0, 10, 30, 60, 300, 900, 3600, 21600 or 86400. Absent while the pod does not read the log.' }
+                warnings:
+                  type: array
+                  description: The selected tables whose cascades cause no event, and the names in the spec that match nothing.
+                  items: { type: string }
+                ceAttributes:
+                  type: array
+                  description: The kinds of events that the source sends.
+                  items:
+                    type: object
+                    properties:
+                      type: { type: string, description: The attribute type of the events. }
+                      source: { type: string, description: The attribute source of the events. }
+                conditions:
+                  type: array
+                  description: The conditions are Ready and SinkProvided.
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys: [type]
+                  items:
+                    type: object
+                    required: [type, status, reason, message, lastTransitionTime]
+                    properties:
+                      type: { type: string, description: The type of the condition. }
+                      status: { type: string, enum: ["True", "False", Unknown], description: The status of the condition. }
+                      reason: { type: string, description: Machine-readable reason. }
+                      message: { type: string, description: Human-readable message. }
+                      observedGeneration: { type: integer, format: int64, description: The generation that the condition refers to. }
+                      lastTransitionTime: { type: string, format: date-time, description: When status changed last. }

@@ -1,0 +1,68 @@
+/**
+ * The content of a source's ConfigMap: how far the source has come, and how its pod is doing. The pod writes
+ * both keys, and the reconciler reads them.
+ */
+import type { ConfigMap } from 'kubernetes-types/core/v1.d.ts';
+import { isRecord } from '../util/is-record.ts';
+import { isStopReason, isWorkingReason, type SourceReason } from './source.ts';
+
+/** A transaction. Its commit time, in microseconds, tells it from a later one that has reused its GTID. */
+export interface KnownTransaction {
+  readonly gtid: string;
+  readonly committedAt: number;
+}
+
+export interface SourcePosition {
+  readonly mysqlUid: string;
+  readonly timeline: string;
+  /** The GTID set of the transactions whose events have all been delivered, or that have none. */
+  readonly done: string;
+  /** The last of those that the source has read. */
+  readonly last?: KnownTransaction | undefined;
+  /** A transaction of which only the first events have been delivered, with their number for each table. */
+  readonly partial?: (KnownTransaction & { readonly events: Readonly<Record<string, number>> }) | undefined;
+}
+
+export interface SourceReport {
+  /** The name of the pod that has written the report. */
+  readonly pod: string;
+  readonly reason: SourceReason;
+  readonly message: string;
+  readonly lagSeconds: number;
+  /** Sentences about changes that cause no event, and about names in the spec that match nothing. */
+  readonly warnings: readonly string[];
+}
+
+/** The value of `position` in a ConfigMap that replaces the one of a source that had begun. */
+export const LOST_POSITION = 'lost';
+
+function objectIn(text: string | undefined): Record<string, unknown> {
+  try {
+    const value: unknown = JSON.parse(text ?? '');
+    return isRecord(value) ? value : {};
+  } catch {
+    return {};
+  }
+}
+
+const areTexts = (values: readonly unknown[]): boolean => values.every((value) => typeof value === 'string');
+
+/** Returns the recorded position, or undefined if there is none or it is damaged. */
+export function positionIn(map: ConfigMap | undefined): SourcePosition | undefined {
+  const found = objectIn(map?.data?.position);
+  return areTexts([found.mysqlUid, found.timeline, found.done])
+    ? (found as unknown as SourcePosition)
+    : undefined;
+}
+
+/** Returns the pod's report, or undefined if there is none or it is damaged. */
+export function reportIn(map: ConfigMap | undefined): SourceReport | undefined {
+  const found = objectIn(map?.data?.report);
+  const { pod, reason, message, lagSeconds, warnings } = found;
+  const isValid =
+    Array.isArray(warnings) &&
+    areTexts([pod, message, ...warnings]) &&
+    Number.isInteger(lagSeconds) &&
+    (isStopReason(String(reason)) || isWorkingReason(String(reason)));
+  return isValid ? (found as unknown as SourceReport) : undefined;
+}

@@ -1,0 +1,205 @@
+// Generated from crds/mysqlsource.yaml by `npm run generate`: do not edit.
+
+/**
+ * Desired state of the source.
+ */
+export interface MysqlSourceSpec {
+/**
+ * The Mysql whose changes are sent. It must be in the namespace of this MysqlSource.
+ */
+mysql: {
+/**
+ * Name of the Mysql.
+ */
+name: string
+}
+/**
+ * The tables whose changes are sent, each as DATABASE.TABLE, or DATABASE.* for all tables of a database.
+ * 
+ * @minItems 1
+ * @maxItems 200
+ */
+tables: string[]
+/**
+ * The columns that are left out of all events, each as DATABASE.TABLE.COLUMN, or DATABASE.*.COLUMN for all tables of a database.
+ * 
+ * @maxItems 200
+ */
+excludeColumns?: string[]
+/**
+ * Where the events are posted.
+ */
+sink: {
+/**
+ * A Kubernetes Service, or an object with `status.address.url`, such as a Knative Service or a Broker.
+ */
+ref?: {
+/**
+ * API version of the object.
+ */
+apiVersion: string
+/**
+ * Kind of the object.
+ */
+kind: string
+/**
+ * Name of the object.
+ */
+name: string
+/**
+ * If set, it must be the namespace of this MysqlSource. Use `uri` for a sink elsewhere.
+ */
+namespace?: string
+}
+/**
+ * A URL, or with `ref` a path that is added to its address.
+ */
+uri?: string
+/**
+ * The certificates in PEM of the authorities to trust for HTTPS. Default: those of the object's address, or else the public ones.
+ */
+CACerts?: string
+}
+/**
+ * Changes to every event.
+ */
+ceOverrides?: {
+/**
+ * Extension attributes to add. A name has up to 20 lower-case letters and digits, and is none of the standard attributes.
+ */
+extensions?: {
+[k: string]: string
+}
+}
+/**
+ * Retries, and what happens to an event that the sink does not take.
+ */
+delivery?: {
+/**
+ * How often an event is sent again after a timeout, a network error, or the status 404, 408, 409, 429 or 5xx. Default: without limit.
+ */
+retry?: number
+/**
+ * How the wait grows with each retry, up to 30 s. Default: exponential.
+ */
+backoffPolicy?: ("exponential" | "linear")
+/**
+ * The wait before the first retry, as an ISO 8601 duration. Default: PT0.2S.
+ */
+backoffDelay?: string
+/**
+ * How long the sink may take to answer, as an ISO 8601 duration. Default: PT30S.
+ */
+timeout?: string
+/**
+ * Gets the events that the sink has refused, or whose retries are used up. Without it, such an event stops the source.
+ */
+deadLetterSink?: {
+/**
+ * A Kubernetes Service, or an object with `status.address.url`, such as a Knative Service or a Broker.
+ */
+ref?: {
+/**
+ * API version of the object.
+ */
+apiVersion: string
+/**
+ * Kind of the object.
+ */
+kind: string
+/**
+ * Name of the object.
+ */
+name: string
+/**
+ * If set, it must be the namespace of this MysqlSource. Use `uri` for a sink elsewhere.
+ */
+namespace?: string
+}
+/**
+ * A URL, or with `ref` a path that is added to its address.
+ */
+uri?: string
+/**
+ * The certificates in PEM of the authorities to trust for HTTPS. Default: those of the object's address, or else the public ones.
+ */
+CACerts?: string
+}
+}
+}
+
+/**
+ * Observed state of the source. Written by the operator only. Fields marked Internal are its bookkeeping, which your scripts and tools should not read.
+ */
+export interface MysqlSourceStatus {
+/**
+ * The generation that this status refers to.
+ */
+observedGeneration?: number
+/**
+ * Internal. The value of the annotation mysql.example.com/skip that this status refers to.
+ */
+observedSkip?: string
+/**
+ * The URL of the sink.
+ */
+sinkUri?: string
+/**
+ * The URL of the dead-letter sink.
+ */
+deadLetterSinkUri?: string
+/**
+ * When the source was first seen to have a position. It sends the changes that were committed since.
+ */
+startedAt?: string
+/**
+ * The age of the transaction that is being delivered, rounded down to 0, 10, 30, 60, 300, 900, 3600, 21600 or 86400. Absent while the pod does not read the log.
+ */
+lagSeconds?: number
+/**
+ * The selected tables whose cascades cause no event, and the names in the spec that match nothing.
+ */
+warnings?: string[]
+/**
+ * The kinds of events that the source sends.
+ */
+ceAttributes?: {
+/**
+ * The attribute type of the events.
+ */
+type?: string
+/**
+ * The attribute source of the events.
+ */
+source?: string
+}[]
+/**
+ * The conditions are Ready and SinkProvided.
+ */
+conditions?: {
+/**
+ * The type of the condition.
+ */
+type: string
+/**
+ * The status of the condition.
+ */
+status: ("True" | "False" | "Unknown")
+/**
+ * Machine-readable reason.
+ */
+reason: string
+/**
+ * Human-readable message.
+ */
+message: string
+/**
+ * The generation that the condition refers to.
+ */
+observedGeneration?: number
+/**
+ * When status changed last.
+ */
+lastTransitionTime: string
+}[]
+}

@@ -1,0 +1,72 @@
+/** Finds the URL of a sink as Knative does (knative.dev/pkg, resolver/addressable_resolver.go). */
+import type { MysqlSource, MysqlSourceSpec, SinkAddress } from '../../api/source.ts';
+import { Permanent } from '../../errors.ts';
+import type { Cluster } from '../../kubernetes/client-interface.ts';
+
+interface Addressable {
+  readonly status?: { readonly address?: { readonly url?: string; readonly CACerts?: string } };
+}
+
+/** The destination has no usable address. The message names its field. */
+export class NoSink extends Error {}
+
+export interface Sinks {
+  readonly sink: SinkAddress;
+  readonly deadLetterSink?: SinkAddress;
+}
+
+export interface SinkLookup {
+  readonly cluster: Cluster;
+  readonly clusterDomain: string | undefined;
+  readonly signal: AbortSignal;
+}
+
+/** Throws NoSink, or Retryable. */
+export async function resolveSinks({ metadata, spec }: MysqlSource, lookup: SinkLookup): Promise<Sinks> {
+  const sink = await resolve('spec.sink', spec.sink, metadata.namespace, lookup);
+  const other = spec.delivery?.deadLetterSink;
+  if (!other) return { sink };
+  return {
+    sink,
+    deadLetterSink: await resolve('spec.delivery.deadLetterSink', other, metadata.namespace, lookup),
+  };
+}
+
+async function resolve(
+  field: string,
+  { ref, uri = '', CACerts }: MysqlSourceSpec['sink'],
+  namespace: string,
+  lookup: SinkLookup,
+): Promise<SinkAddress> {
+  const address = ref && (await addressOf(`${field}.ref`, ref, namespace, lookup));
+  const url = URL.parse(uri, address?.url);
+  if (!url || !/^https?:$/.test(url.protocol))
+    throw new NoSink(`${field} has no valid URL that begins with http:// or https://.`);
+  // Everybody who may read the source would see the password in its status.
+  if (url.username || url.password) throw new NoSink(`${field}.uri must not have a user name or a password.`);
+  const authorities = CACerts ?? address?.CACerts;
+  return { url: url.href, ...(authorities && { authorities }) };
+}
+
+async function addressOf(
+  field: string,
+  ref: NonNullable<MysqlSourceSpec['sink']['ref']>,
+  namespace: string,
+  { cluster, clusterDomain = 'cluster.local', signal }: SinkLookup,
+): Promise<{ readonly url: string; readonly CACerts?: string }> {
+  if (ref.namespace && ref.namespace !== namespace)
+    throw new NoSink(`${field} must be in the namespace ${namespace}. Use uri for a sink elsewhere.`);
+  const named = `${field} names the ${ref.kind} ${ref.name} of ${ref.apiVersion}`;
+  const found = await cluster.getReferenced({ ...ref, namespace }, signal).catch((error: unknown) => {
+    if (!(error instanceof Permanent)) throw error;
+    throw new NoSink(
+      `${named}, which the operator may not read. Use uri instead, or install Knative Eventing.`,
+    );
+  });
+  if (!found) throw new NoSink(`${named}, which does not exist.`);
+  if (ref.apiVersion === 'v1' && ref.kind === 'Service')
+    return { url: `http://${ref.name}.${namespace}.svc.${clusterDomain}` };
+  const { url, CACerts } = (found as Addressable).status?.address ?? {};
+  if (typeof url !== 'string') throw new NoSink(`${named}, which has no status.address.url yet.`);
+  return { url, ...(typeof CACerts === 'string' && { CACerts }) };
+}

@@ -1,0 +1,68 @@
+/** Decides the Ready condition of a source that has its objects, from what its pod has reported. */
+import type { Deployment } from 'kubernetes-types/apps/v1.d.ts';
+import type { ConfigMap, Pod } from 'kubernetes-types/core/v1.d.ts';
+import type { Live } from '../../api/kubernetes-object.ts';
+import type { Mysql } from '../../api/mysql.ts';
+import { ANNOTATION } from '../../api/object-names-labels-and-ports.ts';
+import { isReady } from '../../api/pod-readiness.ts';
+import { isAtRest, isStopReason, type SourceReason } from '../../api/source.ts';
+import { positionIn, reportIn } from '../../api/source-record.ts';
+import { whyNotReady } from '../facts/pod-trouble.ts';
+
+export interface Verdict {
+  readonly reason: SourceReason;
+  readonly message: string;
+  readonly lagSeconds?: number;
+}
+
+export interface SourceObjects {
+  readonly record: ConfigMap | undefined;
+  readonly deployment: Deployment | undefined;
+  readonly pods: readonly Live<Pod>[];
+}
+
+const settingsOf = ({ spec }: Pick<Pod, 'spec'> = {}): string | undefined =>
+  spec?.containers[0]?.env?.[0]?.value;
+
+export function verdictOn(mysql: Mysql, { record, deployment, pods }: SourceObjects): Verdict {
+  const report = reportIn(record);
+  if (isAtRest(mysql)) return verdictAtRest(mysql, record);
+  // A report counts only if its pod still runs, and with the present spec.
+  const current = pods.filter(
+    (pod) => !pod.metadata.deletionTimestamp && settingsOf(pod) === settingsOf(deployment?.spec?.template),
+  );
+  const writer = current.find(({ metadata }) => metadata.name === report?.pod);
+  const trouble = current.flatMap((pod) => whyNotReady(pod) ?? [])[0];
+  const own = writer && !trouble && (report?.reason !== 'Streaming' || isReady(writer)) ? report : undefined;
+  const awaitsMysql = !own || own.reason === 'Connecting' || own.reason === 'Starting';
+  if (awaitsMysql && !trouble && mysql.status?.sleep?.phase && positionIn(record))
+    return verdictAtRest(mysql, record);
+  if (own)
+    return { reason: own.reason, message: own.message, ...(!awaitsMysql && { lagSeconds: own.lagSeconds }) };
+  const refusal = deployment?.status?.conditions?.find(({ type }) => type === 'ReplicaFailure')?.message;
+  if (refusal) return { reason: 'Starting', message: `The pod cannot be created: ${refusal}` };
+  return {
+    reason: 'Starting',
+    message: trouble ? `The pod ${trouble}` : 'Waiting for the pod to read the log.',
+  };
+}
+
+function verdictAtRest({ metadata, spec }: Mysql, record: ConfigMap | undefined): Verdict {
+  const { namespace, name } = metadata;
+  const report = reportIn(record);
+  const wake =
+    spec.size === 0
+      ? 'give it members again'
+      : `connect to it, or run: kubectl annotate -n ${namespace} mysql ${name} ${ANNOTATION.wake}=now`;
+  if (report && isStopReason(report.reason))
+    return {
+      reason: report.reason,
+      message: `The source goes on only while the Mysql runs. ${report.message}`,
+    };
+  return positionIn(record)
+    ? { reason: 'Asleep', message: 'The source stops and starts with the Mysql.' }
+    : {
+        reason: 'Starting',
+        message: `The source has not begun, because the Mysql does not run. Before the first write that it is to send, ${wake}`,
+      };
+}

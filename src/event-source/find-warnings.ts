@@ -1,0 +1,58 @@
+/** Finds the changes for which a source will send no event, and the names in its spec that match nothing. */
+import type { SourceSettings } from '../api/source.ts';
+import { shownTable } from '../mysql/sql/catalog.ts';
+import { quoteText } from '../mysql/sql/quote.ts';
+import type { Session } from '../mysql/sql/session.ts';
+import { abbreviateList } from '../util/abbreviate-list.ts';
+import { type Selection, splitColumn, splitTable } from './log/selection.ts';
+
+const MAX_NAMED = 10;
+
+const sentence = (start: string, names: readonly string[]): string[] =>
+  names.length > 0 ? [`${start}: ${abbreviateList(names.slice(0, MAX_NAMED), names.length)}.`] : [];
+
+export async function findWarnings(
+  server: Session,
+  { tables, excludeColumns }: SourceSettings,
+  selection: Selection,
+): Promise<string[]> {
+  const exists = async (view: string, [database, table, column]: readonly string[]): Promise<boolean> => {
+    const conditions = [
+      `TABLE_SCHEMA = ${quoteText(database ?? '')}`,
+      table !== '*' && `TABLE_NAME = ${quoteText(table ?? '')}`,
+      column ? `COLUMN_NAME = ${quoteText(column)}` : "TABLE_TYPE = 'BASE TABLE'",
+    ];
+    const where = conditions.filter(Boolean).join(' AND ');
+    return (await server.query(`SELECT 1 FROM information_schema.${view} WHERE ${where} LIMIT 1`)).length > 0;
+  };
+  const [noTable, noColumn]: [string[], string[]] = [[], []];
+  for (const name of tables) if (!(await exists('TABLES', splitTable(name)))) noTable.push(name);
+  for (const name of excludeColumns) if (!(await exists('COLUMNS', splitColumn(name)))) noColumn.push(name);
+  return [
+    ...sentence('These entries of spec.excludeColumns match no column', noColumn),
+    ...sentence('These entries of spec.tables match no table', noTable),
+    ...sentence(
+      'Foreign keys change rows of these tables without an event, because the server does not log cascades',
+      await cascadingTables(server, tables, selection),
+    ),
+  ];
+}
+
+async function cascadingTables(
+  server: Session,
+  tables: readonly string[],
+  selection: Selection,
+): Promise<string[]> {
+  // Since MySQL 9.6, cascades are logged unless this variable leaves them to InnoDB.
+  const [[, native] = []] = await server.query("SHOW GLOBAL VARIABLES LIKE 'innodb_native_foreign_keys'");
+  if (native === 'OFF') return [];
+  const databases = new Set(tables.map((name) => quoteText(splitTable(name)[0])));
+  const rows = await server.query(
+    `SELECT DISTINCT CONSTRAINT_SCHEMA, TABLE_NAME FROM information_schema.REFERENTIAL_CONSTRAINTS
+      WHERE CONSTRAINT_SCHEMA IN (${[...databases]})
+        AND (UPDATE_RULE IN ('CASCADE', 'SET NULL') OR DELETE_RULE IN ('CASCADE', 'SET NULL')) ORDER BY 1, 2`,
+  );
+  return rows.flatMap(([schema, name]) =>
+    schema && name && selection.has(schema, name) ? shownTable({ schema, name }) : [],
+  );
+}

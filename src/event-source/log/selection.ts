@@ -1,0 +1,51 @@
+/** Decides which tables and columns a source sends, by spec.tables and spec.excludeColumns. */
+import type { SourceSettings } from '../../api/source.ts';
+
+/** Splits `DATABASE.TABLE`. A table's name may have dots, but a database's may not. */
+export function splitTable(name: string): [database: string, table: string] {
+  const at = name.indexOf('.');
+  return [name.slice(0, at), name.slice(at + 1)];
+}
+
+/** Splits `DATABASE.TABLE.COLUMN`. */
+export function splitColumn(name: string): [database: string, table: string, column: string] {
+  const at = name.lastIndexOf('.');
+  return [...splitTable(name.slice(0, at)), name.slice(at + 1)];
+}
+
+export class Selection {
+  readonly #fold: (name: string) => string;
+  readonly #tables: ReadonlySet<string>;
+  readonly #excluded: ReadonlySet<string>;
+  readonly #databases: ReadonlySet<string>;
+
+  /** `ignoresCase` is true for a server with lower_case_table_names. */
+  constructor(
+    { tables, excludeColumns }: Pick<SourceSettings, 'tables' | 'excludeColumns'>,
+    ignoresCase: boolean,
+  ) {
+    this.#fold = ignoresCase ? (name) => name.toLowerCase() : (name) => name;
+    this.#tables = new Set(tables.map((name) => this.keyOf(...splitTable(name))));
+    this.#databases = new Set(tables.map((name) => this.#fold(splitTable(name)[0])));
+    // An exclusion ignores case on every server, because a column that leaks is worse than one that is
+    // missed.
+    this.#excluded = new Set(excludeColumns.map((name) => splitColumn(name.toLowerCase()).join('\0')));
+  }
+
+  /** Returns a text that is equal for two names of the same table. */
+  keyOf(database: string, table: string): string {
+    return this.#fold(`${database}\0${table}`);
+  }
+
+  hasDatabase(database: string): boolean {
+    return this.#databases.has(this.#fold(database));
+  }
+
+  has(database: string, table: string): boolean {
+    return [table, '*'].some((name) => this.#tables.has(this.keyOf(database, name)));
+  }
+
+  excludes(database: string, table: string, column: string): boolean {
+    return [table, '*'].some((name) => this.#excluded.has([database, name, column].join('\0').toLowerCase()));
+  }
+}

@@ -1,0 +1,79 @@
+/** Decides what a logged statement means for a source. */
+import type { Change } from '../../api/history.ts';
+import { decodeName, withActualCharset } from '../../mysql/binlog/client-charset.ts';
+import type { RawStatement } from '../../mysql/binlog/query-event.ts';
+import type { TableMap } from '../../mysql/binlog/row-images.ts';
+import type { Selection } from './selection.ts';
+
+/** The rows of one row event. */
+export interface RowsEntry {
+  readonly is: 'rows';
+  readonly map: TableMap;
+  readonly event: Buffer;
+  /** True if the event has one row that is too large to be sent. `event` is then only its header. */
+  readonly isTooLarge: boolean;
+}
+
+/** DDL on one selected table, or on a database that has some. */
+export interface DdlEntry {
+  readonly is: 'ddl';
+  readonly verb: string;
+  readonly database: string;
+  readonly table: string | undefined;
+  /** The statement, unless it is too long or its character set cannot be decoded. */
+  readonly text: string | undefined;
+  readonly defaultDatabase: string;
+}
+
+/** A change that cannot be sent as rows. `why` is a clause about its transaction. */
+export interface Obstacle {
+  readonly is: 'obstacle';
+  readonly why: string;
+}
+
+/** A part of a transaction that matters to a source. */
+export type Entry =
+  | RowsEntry
+  | DdlEntry
+  | Obstacle
+  | { readonly is: 'rollback' }
+  | { readonly is: 'xaStart' }
+  | { readonly is: 'xaEnd'; readonly isCommitted: boolean };
+
+const XA_START = 'XA START';
+
+export function entriesOfStatement(
+  statement: RawStatement,
+  changes: readonly Change[],
+  isWhole: boolean,
+  selection: Selection,
+): Entry[] {
+  if (statement.bytes.toString('latin1', 0, XA_START.length) === XA_START) return [{ is: 'xaStart' }];
+  if (changes[0]?.verb?.startsWith('ROLLBACK')) return [{ is: 'rollback' }];
+  // Through a view, trigger or function, such a write can change any table.
+  if (changes.some(({ kind, verb }) => (kind !== 'ddl' && kind !== 'other') || verb === 'SELECT'))
+    return [{ is: 'obstacle', why: 'it was logged as a statement, and not as rows' }];
+  const ddl = changes.filter(({ kind }) => kind === 'ddl');
+  if (ddl.some(({ verb, database }) => /^\w+ (TABLE|DATABASE|INDEX)$/.test(verb ?? '') && !database))
+    return [{ is: 'obstacle', why: 'it has DDL whose tables cannot be read from its text' }];
+  const targets = selectedTargets(ddl, selection);
+  if (targets.size === 0) return [];
+  const { bytes, collation, database: defaultDatabase } = withActualCharset(statement);
+  const text = isWhole ? decodeName(bytes.toString('latin1'), collation) : undefined;
+  return Array.from(targets.values(), (target) => ({ is: 'ddl', ...target, text, defaultDatabase }));
+}
+
+type DdlTarget = Pick<DdlEntry, 'verb' | 'database' | 'table'>;
+
+/** Returns each selected table that a statement changes once, under its old name and under a new one. */
+function selectedTargets(ddl: readonly Change[], selection: Selection): Map<string, DdlTarget> {
+  const targets = new Map<string, DdlTarget>();
+  for (const { verb = '', database = '', table, renamedTo } of ddl) {
+    if (verb === 'DROP DATABASE' && selection.hasDatabase(database))
+      targets.set(database, { verb, database, table: undefined });
+    for (const one of [{ database, table }, renamedTo])
+      if (one?.table && !verb.includes('TEMPORARY') && selection.has(one.database, one.table))
+        targets.set(selection.keyOf(one.database, one.table), { verb, ...one });
+  }
+  return targets;
+}

@@ -1,0 +1,147 @@
+/**
+ * Finds the transactions of a binlog stream, and their changes to the selected tables. It decodes no value.
+ */
+import { describeStatement } from '../../mysql/binlog/describe-statement.ts';
+import {
+  BOUNDARY_EVENTS,
+  HEADER,
+  hasBytesAt,
+  isTransaction,
+  STATEMENT_EVENTS,
+  TYPE_AT,
+} from '../../mysql/binlog/event-format.ts';
+import { damaged, EventSplitter } from '../../mysql/binlog/event-splitter.ts';
+import { type Transaction, transactionIn, transactionLengthIn } from '../../mysql/binlog/gtid-event.ts';
+import { rawStatementIn, statementAt } from '../../mysql/binlog/query-event.ts';
+import {
+  Cursor,
+  parseTableMap,
+  ROW_KINDS,
+  TABLE_MAP_EVENT,
+  type TableMap,
+  tableIdIn,
+} from '../../mysql/binlog/row-images.ts';
+import { type WholeEventReader, WholeEvents } from '../../mysql/binlog/whole-events.ts';
+import type { Selection } from './selection.ts';
+import { type Entry, entriesOfStatement } from './statement-entries.ts';
+
+/** The largest row that is sent, in bytes of the log. The values before and after an update both count. */
+export const MAX_ROW_BYTES = 8 * 2 ** 20;
+const MAX_STATEMENT_BYTES = 2 ** 20;
+/** A table map of 4,096 columns with the longest names and many labels is smaller. */
+const MAX_MAP_BYTES = 4 * 2 ** 20;
+const ROWS_HEADER_BYTES = HEADER + 8;
+const MAX_MAPS = 1_000;
+
+const EVENT = { xid: 16, xaPrepare: 38 } as const;
+const BOUNDARY_TYPES: ReadonlySet<number> = new Set(Object.values(BOUNDARY_EVENTS));
+/**
+ * The events that change nothing by themselves: a statement's variables (5, 13, 14), the file of a LOAD DATA
+ * (9, 11, 17), ignorable events and Rows_query (28, 29), and those of Group Replication (36, 37).
+ */
+const WITHOUT_CHANGE: ReadonlySet<number> = new Set([EVENT.xid, 5, 13, 14, 9, 11, 17, 28, 29, 36, 37]);
+const BEGIN = Buffer.from('BEGIN');
+
+export type LogEntry =
+  | Entry
+  | { readonly is: 'begin'; readonly transaction: Transaction }
+  | { readonly is: 'end' };
+
+export class TransactionReader implements WholeEventReader, Disposable {
+  readonly #selection: Selection;
+  readonly #onEntry: (entry: LogEntry) => void;
+  readonly #whole = new WholeEvents(this);
+  readonly #events = new EventSplitter(this.#whole);
+  /** The table maps by their IDs, with null for a table that is not selected. They outlast a transaction. */
+  readonly #maps = new Map<number, { readonly bytes: Buffer; readonly map: TableMap } | null>();
+  /** The bytes of the current transaction that have not been read yet. */
+  #remaining = 0;
+
+  constructor(selection: Selection, onEntry: (entry: LogEntry) => void) {
+    this.#selection = selection;
+    this.#onEntry = onEntry;
+  }
+
+  get isWithinTransaction(): boolean {
+    return this.#remaining > 0 || this.#events.isWithinEvent;
+  }
+
+  /** Throws if the stream is damaged. */
+  write(chunk: Buffer): void {
+    this.#events.write(chunk);
+  }
+
+  bytesToKeep(head: Buffer, length: number): number {
+    const type = head.readUInt8(TYPE_AT);
+    if (BOUNDARY_TYPES.has(type)) return isTransaction(head) ? MAX_STATEMENT_BYTES : 0;
+    if (this.#remaining <= 0) throw damaged('an event is not part of a transaction with a GTID');
+    if (type === TABLE_MAP_EVENT) return this.#isSelected(head) ? MAX_MAP_BYTES : 0;
+    if (!(type in ROW_KINDS)) return WITHOUT_CHANGE.has(type) ? 0 : MAX_STATEMENT_BYTES;
+    const mapped = this.#maps.get(tableIdIn(head));
+    if (mapped === undefined) throw damaged('a row event lacks its table map');
+    if (!mapped) return 0;
+    return length <= MAX_ROW_BYTES ? length : ROWS_HEADER_BYTES;
+  }
+
+  #isSelected(tableMap: Buffer): boolean {
+    const cursor = new Cursor(tableMap);
+    if (this.#selection.has(cursor.name(), cursor.name())) return true;
+    this.#maps.set(tableIdIn(tableMap), null);
+    return false;
+  }
+
+  onEvent(event: Buffer, isWhole: boolean): void {
+    const type = event.readUInt8(TYPE_AT);
+    if (isTransaction(event)) this.#begin(event);
+    else if (type === TABLE_MAP_EVENT) this.#onTableMap(event);
+    else if (type in ROW_KINDS) {
+      const map = this.#maps.get(tableIdIn(event))?.map;
+      if (map) this.#onEntry({ is: 'rows', map, event, isTooLarge: !isWhole });
+    } else if (type === STATEMENT_EVENTS.query || type === STATEMENT_EVENTS.loadData)
+      this.#onStatement(event, isWhole);
+    // XA COMMIT … ONE PHASE is logged as this event too, with a flag, and is an ordinary commit.
+    else if (type === EVENT.xaPrepare)
+      this.#onEntry({ is: 'xaEnd', isCommitted: event.readUInt8(HEADER) !== 0 });
+    else this.#onEntry({ is: 'obstacle', why: `it has an incident or an event of the unknown type ${type}` });
+  }
+
+  onEnd(type: number, bytes: number): void {
+    const isOutside =
+      BOUNDARY_TYPES.has(type) &&
+      type !== BOUNDARY_EVENTS.transaction &&
+      type !== BOUNDARY_EVENTS.taggedTransaction;
+    if (isOutside) return;
+    this.#remaining -= bytes;
+    if (this.#remaining < 0) throw damaged('a transaction is longer than its GTID event says');
+    if (this.#remaining === 0) this.#onEntry({ is: 'end' });
+  }
+
+  #begin(event: Buffer): void {
+    if (this.#remaining > 0) throw damaged('a transaction is shorter than its GTID event says');
+    this.#remaining = transactionLengthIn(event);
+    if (this.#maps.size > MAX_MAPS) this.#maps.clear();
+    this.#onEntry({ is: 'begin', transaction: transactionIn(event) });
+  }
+
+  /** Keeps the parsed map of a table that has not changed, so that its columns are described only once. */
+  #onTableMap(event: Buffer): void {
+    const id = tableIdIn(event);
+    if (this.#maps.get(id)?.bytes.equals(event.subarray(HEADER))) return;
+    // Do not keep a part of Node's pool, of which each map could keep a whole block alive.
+    const own = Buffer.alloc(event.length, event);
+    this.#maps.set(id, { bytes: own.subarray(HEADER), map: parseTableMap(own) });
+  }
+
+  #onStatement(event: Buffer, isWhole: boolean): void {
+    const at = statementAt(event);
+    if (event.length === at + BEGIN.length && hasBytesAt(event, at, BEGIN)) return;
+    const statement = rawStatementIn(event);
+    const changes = describeStatement(statement, !isWhole);
+    for (const entry of entriesOfStatement(statement, changes, isWhole, this.#selection))
+      this.#onEntry(entry);
+  }
+
+  [Symbol.dispose](): void {
+    this.#whole.close();
+  }
+}

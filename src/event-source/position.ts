@@ -1,0 +1,82 @@
+/** A source's place in the binary log, and the checks that the log of a server continues from there. */
+import type { KnownTransaction, SourcePosition } from '../api/source-record.ts';
+import type { Transaction } from '../mysql/binlog/gtid-event.ts';
+import { GtidSetBuilder } from '../mysql/binlog/gtid-set-builder.ts';
+import { timelineOf } from '../mysql/group/timeline-marker-gtids.ts';
+import { formatGtidSet, type GtidSet, has, parseGtidSet, union } from '../mysql/gtid.ts';
+
+export const gtidOf = ({ source, number }: Transaction): string => `${source}:${number}`;
+
+export class Position {
+  readonly mysqlUid: string;
+  readonly timeline: string;
+  last: KnownTransaction | undefined;
+  #earlier: GtidSet;
+  /** The transactions that were added since `done` was last read, because a union for each would be slow. */
+  #added = new GtidSetBuilder();
+  #partial: (KnownTransaction & { readonly events: Map<string, number> }) | undefined;
+
+  constructor({ mysqlUid, timeline, done, last, partial }: SourcePosition) {
+    this.mysqlUid = mysqlUid;
+    this.timeline = timeline;
+    this.last = last;
+    this.#earlier = parseGtidSet(done);
+    this.#partial = partial && { ...partial, events: new Map(Object.entries(partial.events)) };
+  }
+
+  /** Returns the position at the present end of a server's log. */
+  static after(executed: GtidSet, mysqlUid: string): Position {
+    return new Position({ mysqlUid, timeline: timelineOf(executed), done: formatGtidSet(executed) });
+  }
+
+  get done(): GtidSet {
+    this.#earlier = union(this.#earlier, this.#added.set);
+    this.#added = new GtidSetBuilder();
+    return this.#earlier;
+  }
+
+  has({ source, number }: Transaction): boolean {
+    return has(this.#earlier, source, number) || has(this.#added.set, source, number);
+  }
+
+  /** Returns the number of a transaction's events about one table that have been delivered. */
+  delivered(transaction: Transaction, table: string): number {
+    return (this.#isPartial(transaction) && this.#partial?.events.get(table)) || 0;
+  }
+
+  addEvent(transaction: Transaction, table: string, number: number): void {
+    if (!this.#isPartial(transaction))
+      this.#partial = { gtid: gtidOf(transaction), committedAt: transaction.committedAt, events: new Map() };
+    this.#partial?.events.set(table, number);
+  }
+
+  addTransaction(transaction: Transaction): void {
+    this.#added.add(transaction.source, transaction.number);
+    this.last = { gtid: gtidOf(transaction), committedAt: transaction.committedAt };
+    if (this.#isPartial(transaction)) this.#partial = undefined;
+  }
+
+  /** Gives up transactions that cannot be read any more. */
+  leaveOut(transactions: GtidSet): void {
+    this.#earlier = union(this.#earlier, transactions);
+  }
+
+  /** True if the source has met another transaction under this GTID, so that the server has lost that one. */
+  isContradictedBy(transaction: Transaction): boolean {
+    return [this.last, this.#partial].some(
+      (known) => known && known.committedAt !== transaction.committedAt && known.gtid === gtidOf(transaction),
+    );
+  }
+
+  #isPartial(transaction: Transaction): boolean {
+    return (
+      this.#partial?.committedAt === transaction.committedAt && this.#partial.gtid === gtidOf(transaction)
+    );
+  }
+
+  toJSON(): SourcePosition {
+    const { mysqlUid, timeline, last } = this;
+    const partial = this.#partial && { ...this.#partial, events: Object.fromEntries(this.#partial.events) };
+    return { mysqlUid, timeline, done: formatGtidSet(this.done), last, partial };
+  }
+}

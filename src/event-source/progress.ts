@@ -1,0 +1,75 @@
+/** Derives a source's state and lag from its successes and failures. */
+import { contains, type GtidSet } from '../mysql/gtid.ts';
+import type { Health } from './health.ts';
+import type { Step } from './log/committed-changes.ts';
+import type { Position } from './position.ts';
+
+export class Progress {
+  readonly #health: Health;
+  readonly #patienceMs: number;
+  #failingSince: number | undefined;
+  /** The transactions that the server had at the connect, until the source has got past them. */
+  #backlog: GtidSet | undefined;
+  /** True if the transaction that is being read has not been read before. */
+  #isNew = false;
+  #sinkTrouble: string | undefined;
+  #checkTrouble: string | undefined;
+
+  /** A failure is reported only once it has lasted for `patienceMs`. */
+  constructor(health: Health, patienceMs: number) {
+    this.#health = health;
+    this.#patienceMs = patienceMs;
+  }
+
+  onConnect(executed: GtidSet): void {
+    [this.#backlog, this.#checkTrouble] = [executed, undefined];
+  }
+
+  /** A connect alone is no success, because a damaged log fails at the same place after each one. */
+  onStep(step: Step, position: Position): void {
+    if (step.is === 'begin') {
+      this.#isNew = !position.has(step.transaction);
+      if (this.#isNew) this.#health.waitingSince = step.transaction.committedAt;
+    } else if (step.is === 'end' && this.#isNew) this.#onSuccess();
+    else if (step.is === 'idle' && (!this.#backlog || contains(position.done, this.#backlog))) {
+      [this.#backlog, this.#health.waitingSince] = [undefined, undefined];
+      this.#onSuccess();
+    }
+  }
+
+  onDelivered(): void {
+    this.#health.counts.events += 1;
+    this.#sinkTrouble = undefined;
+    this.#onSuccess();
+  }
+
+  onSinkFailing(why: string): void {
+    this.#sinkTrouble = why;
+    this.#report();
+  }
+
+  /** `trouble` is why new logins to the primary fail, if they do. */
+  onCheck(trouble: string | undefined): void {
+    this.#checkTrouble = trouble;
+  }
+
+  onFailure(why: string): void {
+    this.#failingSince ??= performance.now();
+    if (performance.now() - this.#failingSince >= this.#patienceMs)
+      this.#health.set('Connecting', `The source cannot read the log: ${why}.`);
+  }
+
+  #onSuccess(): void {
+    this.#failingSince = undefined;
+    this.#report();
+  }
+
+  #report(): void {
+    const health = this.#health;
+    if (this.#sinkTrouble)
+      health.set('SinkFailing', `The source keeps trying, because ${this.#sinkTrouble}.`);
+    else if (this.#checkTrouble)
+      health.set('Connecting', `The source cannot reach the primary: ${this.#checkTrouble}.`);
+    else health.set('Streaming', 'The source reads the binary log, and sends its changes to the sink.');
+  }
+}

@@ -1,0 +1,64 @@
+/** Keeps a source's position and report in its ConfigMap, which is the only object that its pod may use. */
+import type { ConfigMap } from 'kubernetes-types/core/v1.d.ts';
+import { FIELD_MANAGER, type MysqlRef } from '../api/object-names-labels-and-ports.ts';
+import { sourceObjectName } from '../api/source.ts';
+import { positionIn, reportIn, type SourcePosition, type SourceReport } from '../api/source-record.ts';
+import type { Live } from '../kubernetes/client-interface.ts';
+import type { Send } from '../kubernetes/request.ts';
+import { objectPath } from '../kubernetes/resource-paths.ts';
+
+const REQUEST_TIMEOUT_MS = 5_000;
+
+/** Another pod has recorded a position since this one read the ConfigMap. */
+export class TakenOver extends Error {}
+
+export class SourceRecord {
+  readonly #send: Send;
+  readonly #path: string;
+  /** The ConfigMap as it was last read or written, or undefined after a write whose outcome is unknown. */
+  #live: Live<ConfigMap> | undefined;
+  /** What the ConfigMap held when this pod started. */
+  #loaded: ConfigMap['data'];
+
+  constructor(send: Send, { namespace, name }: MysqlRef) {
+    this.#send = send;
+    this.#path = objectPath('ConfigMap', namespace, sourceObjectName(name));
+  }
+
+  async load(): Promise<Live<ConfigMap>> {
+    this.#live = await this.#request({ method: 'GET' });
+    this.#loaded = this.#live.data;
+    return this.#live;
+  }
+
+  /** Writes what has changed. Calls must not overlap. Throws TakenOver, Retryable or Permanent. */
+  async save(position: SourcePosition | undefined, report: SourceReport): Promise<void> {
+    const live = this.#live ?? (await this.#reread(report.pod));
+    const data = { ...(position && { position: JSON.stringify(position) }), report: JSON.stringify(report) };
+    if (Object.entries(data).every(([key, text]) => live.data?.[key] === text)) return;
+    const { resourceVersion } = live.metadata;
+    this.#live = undefined;
+    this.#live = await this.#request({
+      method: 'PATCH',
+      query: { fieldManager: `${FIELD_MANAGER}-source` },
+      contentType: 'application/merge-patch+json',
+      body: { metadata: { resourceVersion }, data },
+    });
+  }
+
+  /** A ConfigMap that was created again has no position, and gets this pod's. */
+  async #reread(pod: string): Promise<Live<ConfigMap>> {
+    const live = await this.#request({ method: 'GET' });
+    const writer = reportIn(live)?.pod;
+    const isAsLoaded = JSON.stringify(live.data) === JSON.stringify(this.#loaded);
+    if (positionIn(live) && writer !== pod && !isAsLoaded)
+      throw new TakenOver(`the pod ${writer} has taken over the source's position`);
+    this.#live = live;
+    return live;
+  }
+
+  #request(request: Omit<Parameters<Send>[0], 'path'>): Promise<Live<ConfigMap>> {
+    const sent = this.#send({ ...request, path: this.#path }, AbortSignal.timeout(REQUEST_TIMEOUT_MS));
+    return sent as Promise<Live<ConfigMap>>;
+  }
+}

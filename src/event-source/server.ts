@@ -1,0 +1,60 @@
+/**
+ * Asks a MySQL server what a source needs to know beside its log. None of these queries reads a table's rows.
+ */
+import { type GtidSet, parseGtidSet } from '../mysql/gtid.ts';
+import { sessionOptionsOf, type Target } from '../mysql/sql/connect.ts';
+import { quoteName } from '../mysql/sql/quote.ts';
+import { Session } from '../mysql/sql/session.ts';
+import { messageOf } from '../util/error-message.ts';
+import type { Charsets } from './values/text.ts';
+
+const QUERY_TIMEOUT_MS = 15_000;
+
+export const logIn = (target: Target, signal: AbortSignal): Promise<Session> =>
+  Session.open({ ...sessionOptionsOf(target, signal), isLimitPerStatement: true, timeout: QUERY_TIMEOUT_MS });
+
+export interface ServerState {
+  readonly uuid: string;
+  readonly executed: GtidSet;
+  readonly purged: GtidSet;
+  readonly logsColumnNames: boolean;
+  readonly ignoresCase: boolean;
+}
+
+export async function readServerState(session: Session): Promise<ServerState> {
+  const [[uuid, executed, purged, metadata, lowerCase] = []] = await session.query(
+    'SELECT @@server_uuid, @@global.gtid_executed, @@global.gtid_purged, @@global.binlog_row_metadata, @@lower_case_table_names',
+  );
+  return {
+    uuid: uuid ?? '',
+    executed: parseGtidSet(executed ?? ''),
+    purged: parseGtidSet(purged ?? ''),
+    logsColumnNames: metadata === 'FULL',
+    ignoresCase: lowerCase !== '0',
+  };
+}
+
+/** A conversion has failed because of the connection, so the value may well be decodable. */
+export class ConversionFailed extends Error {}
+
+/** Returns the server's character sets. Text is converted in a second session, which `signal` closes. */
+export async function readCharsets(session: Session, target: Target, signal: AbortSignal): Promise<Charsets> {
+  const rows = await session.query('SELECT ID, CHARACTER_SET_NAME FROM information_schema.COLLATIONS');
+  let converter: Session | undefined;
+  return {
+    names: new Map(rows.map(([id, name]) => [Number(id), name ?? ''])),
+    async convert(bytes, charset) {
+      try {
+        if (!converter?.isOpen) converter = await logIn(target, signal);
+        const original = `CONVERT(x'${bytes.toString('hex')}' USING ${quoteName(charset)})`;
+        const [[text, length] = []] = await converter.query(
+          `SELECT CONVERT(t USING utf8mb4), LENGTH(t) FROM (SELECT ${original} AS t) AS one`,
+        );
+        // The server cuts the text short at bytes that are not valid in their character set.
+        return Number(length) === bytes.length ? (text ?? undefined) : undefined;
+      } catch (cause) {
+        throw new ConversionFailed(`text in ${charset} cannot be converted: ${messageOf(cause)}`, { cause });
+      }
+    },
+  };
+}

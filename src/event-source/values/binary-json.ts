@@ -1,0 +1,125 @@
+/** Turns MySQL's binary form of a JSON value into its text. The format is in sql-common/json_binary.h. */
+import { isUtf8 } from 'node:buffer';
+import { decimalText, doubleText, packedTimeText } from './numbers-and-times.ts';
+
+const TYPE = { smallObject: 0, largeObject: 1, smallArray: 2, largeArray: 3, literal: 4 } as const;
+const [STRING, OPAQUE] = [12, 15];
+const LITERALS = ['null', 'true', 'false'];
+/** MySQL refuses a document that is nested deeper. */
+const MAX_DEPTH = 100;
+
+/** The scalars of a fixed size, by their type. */
+const SCALARS: Readonly<Record<number, readonly [size: number, read: (bytes: Buffer) => unknown]>> = {
+  [TYPE.literal]: [1, (bytes) => LITERALS[bytes.readUInt8()]],
+  5: [2, (bytes) => bytes.readInt16LE()],
+  6: [2, (bytes) => bytes.readUInt16LE()],
+  7: [4, (bytes) => bytes.readInt32LE()],
+  8: [4, (bytes) => bytes.readUInt32LE()],
+  9: [8, (bytes) => bytes.readBigInt64LE()],
+  10: [8, (bytes) => bytes.readBigUInt64LE()],
+  // A double keeps a point or an exponent, or it would be read back as an integer.
+  11: [8, (bytes) => doubleText(bytes.readDoubleLE()).replace(/^-?\d+$/, '$&.0')],
+};
+
+/** The column types that JSON stores as opaque values, but prints in their own way. */
+const DECIMAL = 246;
+const TIMES: Readonly<Record<number, 'date' | 'time' | 'datetime'>> = {
+  7: 'datetime',
+  10: 'date',
+  11: 'time',
+  12: 'datetime',
+};
+
+const damaged = (): Error => new Error('a JSON value is damaged');
+
+/** MySQL reads an empty value, which a lenient INSERT stores in a NOT NULL column, as null. */
+export const jsonText = (bytes: Buffer): string =>
+  bytes.length === 0 ? 'null' : new Document(bytes).value(bytes.readUInt8(0), 1, 0);
+
+class Document {
+  readonly #bytes: Buffer;
+  /** The bytes that may still be read. Offsets that overlap could otherwise make the text endlessly long. */
+  #unread: number;
+
+  constructor(bytes: Buffer) {
+    this.#bytes = bytes;
+    this.#unread = bytes.length;
+  }
+
+  value(type: number, at: number, depth: number): string {
+    if (type <= TYPE.largeArray) return this.#container(type, at, depth + 1);
+    if (type === STRING) return quoted(this.#withLength(at));
+    if (type === OPAQUE) return opaqueText(this.#take(at, 1).readUInt8(), this.#withLength(at + 1));
+    return scalarText(type, this.#take(at, SCALARS[type]?.[0] ?? 0));
+  }
+
+  #container(type: number, start: number, depth: number): string {
+    if (depth > MAX_DEPTH) throw damaged();
+    const width = type === TYPE.smallObject || type === TYPE.smallArray ? 2 : 4;
+    const isObject = type <= TYPE.largeObject;
+    const count = this.#take(start, 2 * width).readUIntLE(0, width);
+    const keys = this.#take(start + 2 * width, isObject ? count * (width + 2) : 0);
+    const entries = this.#take(start + 2 * width + keys.length, count * (width + 1));
+    const items = Array.from({ length: count }, (_, index) => {
+      const entry = entries.subarray(index * (width + 1));
+      const own = entry.readUInt8();
+      // A scalar that fits lies in its entry, in place of an offset.
+      const value =
+        (SCALARS[own]?.[0] ?? Number.POSITIVE_INFINITY) <= width
+          ? scalarText(own, entry.subarray(1))
+          : this.value(own, start + entry.readUIntLE(1, width), depth);
+      if (!isObject) return value;
+      const key = keys.subarray(index * (width + 2));
+      return `${quoted(this.#take(start + key.readUIntLE(0, width), key.readUInt16LE(width)))}: ${value}`;
+    });
+    return isObject ? `{${items.join(', ')}}` : `[${items.join(', ')}]`;
+  }
+
+  /** Returns the bytes that follow a length, which has seven bits in each of its bytes. */
+  #withLength(at: number): Buffer {
+    for (let size = 0, length = 0; size < 5; size += 1) {
+      const byte = this.#take(at + size, 1).readUInt8();
+      length += (byte & 0x7f) * 128 ** size;
+      if (byte < 0x80) return this.#take(at + size + 1, length);
+    }
+    throw damaged();
+  }
+
+  #take(at: number, length: number): Buffer {
+    this.#unread -= length;
+    if (this.#unread < 0 || at + length > this.#bytes.length) throw damaged();
+    return this.#bytes.subarray(at, at + length);
+  }
+}
+
+function scalarText(type: number, bytes: Buffer): string {
+  const value = SCALARS[type]?.[1](bytes);
+  if (value === undefined) throw damaged();
+  return String(value);
+}
+
+/** Matches a UTF-16 surrogate in UTF-8, which MySQL stores for an escape without its partner. */
+const SURROGATE = /(\xed[\xa0-\xbf][\x80-\xbf])/;
+
+function quoted(bytes: Buffer): string {
+  if (isUtf8(bytes)) return JSON.stringify(bytes.toString());
+  const pieces = bytes
+    .toString('latin1')
+    .split(SURROGATE)
+    .map((piece, at) => {
+      const own = Buffer.from(piece, 'latin1');
+      if (at % 2 === 1)
+        return String.fromCharCode(0xd000 | ((own.readUInt8(1) & 63) << 6) | (own.readUInt8(2) & 63));
+      if (!isUtf8(own)) throw new Error('a JSON value has text that is not UTF-8');
+      return own.toString();
+    });
+  return JSON.stringify(pieces.join(''));
+}
+
+function opaqueText(type: number, bytes: Buffer): string {
+  if (type === DECIMAL) return decimalText(bytes.subarray(2), bytes.readUInt8(0), bytes.readUInt8(1));
+  const kind = TIMES[type];
+  return kind
+    ? `"${packedTimeText(bytes.readBigInt64LE(), kind)}"`
+    : `"base64:type${type}:${bytes.toString('base64')}"`;
+}

@@ -1,0 +1,329 @@
+/**
+ * Runs sources against one standalone server: what they send, and where they stop rather than skip a change.
+ */
+import assert from 'node:assert/strict';
+import { after, before, describe, test } from 'node:test';
+import { LOST_POSITION, positionIn } from '../../../src/api/source-record.ts';
+import { TakenOver } from '../../../src/event-source/record.ts';
+import { newTimeline } from '../../../src/mysql/group/timeline-marker-gtids.ts';
+import { eventually } from '../../support/eventually.ts';
+import { Random, SEED } from '../../support/random.ts';
+import { executedOn } from '../support/content.ts';
+import { columnTypes } from '../support/copy-values.ts';
+import { select } from '../support/defaults.ts';
+import { Machine } from '../support/group.ts';
+import { atLeast, noMysqld, without } from '../support/installation.ts';
+import type { Pod } from '../support/pod.ts';
+import { fuzzDecoder } from '../support/source/fuzz.ts';
+import { historyOf, TYPED_JSON } from '../support/source/histories.ts';
+import { Mirror } from '../support/source/mirror.ts';
+import { prepareForSources, SourceRig } from '../support/source/rig.ts';
+
+describe('a source', { skip: noMysqld || without('sources', '8.0.20') }, () => {
+  let machine: Machine;
+  let primary: Pod;
+  let databases = 0;
+
+  before(async () => {
+    machine = await Machine.create();
+    primary = await machine.started(0);
+    await primary.sql('SET GLOBAL read_only = OFF');
+    await prepareForSources(primary);
+  });
+  after(() => machine?.[Symbol.asyncDispose]());
+
+  /** Starts a source on a new database, which has the table `t` and whatever the statements add. */
+  async function aSource(...statements: string[]) {
+    const name = `app${++databases}`;
+    const sql = (...all: string[]) => primary.sql(`USE ${name}`, ...all);
+    await primary.sql(`CREATE DATABASE ${name}`);
+    await sql('CREATE TABLE t (id INT PRIMARY KEY, v LONGTEXT)', ...statements);
+    const rig = await SourceRig.streaming({ primary, members: [primary] }, `${name}.*`);
+    const insert = (...ids: number[]) => sql(`INSERT INTO t (id) VALUES ${ids.map((id) => `(${id})`)}`);
+    const sent = async () => {
+      await rig.caughtUp();
+      return rig.receiver.accepted.map(({ data }) => data.key?.id);
+    };
+    return Object.assign(rig, { name, sql, insert, sent });
+  }
+
+  test('sends every value of every type and character set exactly, and its decoder survives damaged input', async () => {
+    await using source = await aSource();
+    const charsets = await primary.sql(
+      "SELECT CHARACTER_SET_NAME AS name FROM information_schema.CHARACTER_SETS WHERE CHARACTER_SET_NAME <> 'binary'",
+    );
+    const labelled = ['latin1', 'utf16', 'sjis'].flatMap((charset) =>
+      ['ENUM', 'SET'].map((kind) => ({
+        type: `${kind}('a', '§', 'b') CHARACTER SET ${charset}`,
+        edges: ['2', '3'],
+        any: () => '1',
+      })),
+    );
+    const types = [
+      ...columnTypes(
+        charsets.map(({ name }) => String(name)),
+        atLeast('9.0.0'),
+      ),
+      TYPED_JSON,
+      ...labelled,
+    ];
+    const start = await executedOn(primary);
+    await source.sql(
+      "SET sql_mode = 'ALLOW_INVALID_DATES', time_zone = '+00:00'",
+      ...historyOf(types, new Random(SEED)),
+    );
+    await source.caughtUp();
+    const db = await primary.connect();
+    const mirror = new Mirror(db, source.name);
+    try {
+      await mirror.apply(source.receiver.accepted);
+      assert.deepEqual((await mirror.differences()).slice(0, 30), [], `SEED=${SEED}`);
+    } finally {
+      db.destroy();
+    }
+    await fuzzDecoder(primary, start, source.settings, new Random(SEED));
+  });
+
+  test('sends the documented event for each row and each DDL, without excluded columns and other tables', async () => {
+    await using source = await aSource(
+      'CREATE TABLE `bücher` (shelf INT, n BIGINT, price DECIMAL(5, 2), secret TEXT, twice INT AS (shelf * 2), PRIMARY KEY (n, shelf), KEY ((shelf + 1)))',
+    );
+    const { name, receiver } = source;
+    await source.restart({
+      tables: [`${name}.bücher`],
+      excludeColumns: [`${name}.*.SECRET`],
+      extensions: { team: 'a b' },
+    });
+    await source.sql(
+      'INSERT INTO t VALUES (1, NULL)',
+      "INSERT INTO `bücher` (shelf, n, price, secret) VALUES (1, 9007199254740993, 0.1, 'hidden')",
+      "SET binlog_row_image = 'MINIMAL'",
+      'UPDATE `bücher` SET price = 2',
+      'TRUNCATE `bücher`',
+      'RENAME TABLE `bücher` TO old, t TO `bücher`',
+      `DROP DATABASE ${name}`,
+    );
+    await source.caughtUp();
+    const key = { n: '9007199254740993', shelf: 1 };
+    const ddl = (op: string, verb: string, text: string) => ({ op, verb, ddl: text, databaseName: name });
+    const table = `${name}.b%C3%BCcher`;
+    assert.deepEqual(
+      receiver.accepted.map(({ type, subject, data: { source: _, ts_ms: __, ...data } }) => [
+        type.replace('com.example.mysql.', ''),
+        subject,
+        data,
+      ]),
+      [
+        ['row.insert', table, { op: 'c', before: null, after: { ...key, price: '0.10', twice: 2 }, key }],
+        ['row.update', table, { op: 'u', before: key, after: { price: '2.00' }, key, partial: true }],
+        ['table.truncate', table, ddl('t', 'TRUNCATE TABLE', 'TRUNCATE `bücher`')],
+        ['table.ddl', table, ddl('ddl', 'RENAME TABLE', 'RENAME TABLE `bücher` TO old, t TO `bücher`')],
+        ['table.ddl', name, ddl('ddl', 'DROP DATABASE', `DROP DATABASE ${name}`)],
+      ],
+    );
+    const [first = assert.fail()] = receiver.accepted;
+    const { db, table: own, gtid, ts_ms: committed } = first.data.source;
+    assert.deepEqual(
+      [first.source, first.team, first.time, db, own, first.id.split('/').slice(1)],
+      [
+        '/apis/example.com/v1alpha1/namespaces/default/mysqlsources/changes',
+        'a%20b',
+        new Date(committed).toISOString(),
+        name,
+        'bücher',
+        [gtid, table, '1'],
+      ],
+    );
+  });
+
+  test('sends no row that was rolled back, also to a savepoint or beside a non-transactional table', async () => {
+    await using source = await aSource('CREATE TABLE keyless (n INT)');
+    const row = (id: number) => `INSERT INTO t VALUES (${id}, '')`;
+    const unsafe = 'UPDATE t, scratch SET t.v = NULL, scratch.n = scratch.n + 1';
+    await source.sql(
+      'CREATE TEMPORARY TABLE scratch ENGINE = MEMORY SELECT 1 AS n',
+      ...['BEGIN', row(1), 'SAVEPOINT a', row(2), unsafe, 'ROLLBACK TO a', row(3), 'COMMIT'],
+      ...['BEGIN', row(4), unsafe, 'ROLLBACK', 'INSERT INTO keyless VALUES (5)'],
+    );
+    assert.deepEqual(await source.sent(), [1, 3, undefined]);
+    assert.equal(source.receiver.accepted.at(-1)?.data.key, null);
+  });
+
+  test('stops at a transaction that it cannot send exactly, and goes on once the user skips that one', async () => {
+    await using source = await aSource(
+      'CREATE TABLE docs (id INT PRIMARY KEY, doc JSON)',
+      `INSERT INTO docs VALUES (0, '{"a": "some text", "b": 1}')`,
+    );
+    const xa = (name: string, id: number) => [
+      `XA START '${name}'`,
+      `INSERT INTO t VALUES (${id}, '')`,
+      `XA END '${name}'`,
+    ];
+    const cases = [
+      [/prepared XA/, ...xa('a', 100), "XA PREPARE 'a'", "XA ROLLBACK 'a'"],
+      [/logged as a statement/, "SET binlog_format = 'STATEMENT'", "INSERT INTO t VALUES (101, '')"],
+      [/takes over 8 MiB/, `INSERT INTO t VALUES (102, REPEAT('x', ${8 * 2 ** 20}))`],
+      [
+        /only a part of a JSON value/,
+        "SET binlog_row_value_options = 'PARTIAL_JSON'",
+        "UPDATE docs SET doc = JSON_SET(doc, '$.b', 2)",
+      ],
+      [
+        /binlog_row_metadata=FULL/,
+        "SET GLOBAL binlog_row_metadata = 'MINIMAL'",
+        "INSERT INTO t VALUES (103, '')",
+        "SET GLOBAL binlog_row_metadata = 'FULL'",
+      ],
+    ] as const;
+    for (const [at, [, ...statements]] of cases.entries()) {
+      await source.sql(...statements);
+      await source.insert(at);
+    }
+    await source.sql(...xa('b', cases.length), "XA COMMIT 'b' ONE PHASE");
+    for (const [at, [why]] of cases.entries()) {
+      await source.reports('NotDecodable');
+      assert.equal(source.receiver.accepted.length, at);
+      assert.match(await source.skip('NotDecodable'), why);
+    }
+    assert.deepEqual(await source.sent(), [0, 1, 2, 3, 4, 5]);
+  });
+
+  test('stops at an event that the sink refuses, and a skip leaves out only that event', async () => {
+    await using source = await aSource();
+    source.receiver.answer = ({ data }) => (data.key.id % 2 === 0 ? 400 : 200);
+    await source.insert(1, 2, 3, 4, 5);
+    assert.match(await source.skip('EventRejected'), /\/2 was not delivered: the sink answers 400/);
+    await source.reports('EventRejected', ({ message }) => message.includes('/4 was not'));
+    source.receiver.answer = () => 200;
+    await source.skip('EventRejected');
+    assert.deepEqual(await source.sent(), [1, 3, 4, 5]);
+  });
+
+  test('lets go of the log while its sink fails, and goes on in the middle of a large transaction', async () => {
+    await using source = await aSource();
+    const readers = () =>
+      select(
+        primary,
+        "SELECT COUNT(*) FROM performance_schema.threads WHERE PROCESSLIST_COMMAND LIKE 'Binlog Dump%'",
+      );
+    source.receiver.answer = ({ data }) => (data.key.id === 20 ? 503 : 200);
+    await source.sql(
+      'SET binlog_transaction_compression = ON',
+      "INSERT INTO t WITH RECURSIVE n (i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM n WHERE i < 39) SELECT i, REPEAT('x', 200000) FROM n",
+    );
+    await source.reports('SinkFailing');
+    await eventually('no dump is open', 30, async () => (await readers()) === 0);
+    await source.stop(true);
+    source.receiver.answer = () => 200;
+    await source.restart();
+    assert.deepEqual(
+      await source.sent(),
+      Array.from({ length: 40 }, (_, id) => id),
+    );
+  });
+
+  test('stops if its log is purged, and a skip goes on with the oldest log that is left', async () => {
+    await using source = await aSource();
+    await source.stop();
+    await source.insert(1);
+    const file = (await primary.sql('FLUSH BINARY LOGS', 'SHOW BINARY LOGS')).at(-1)?.Log_name;
+    await eventually(
+      'the log is purged',
+      30,
+      async () => (await primary.sql(`PURGE BINARY LOGS TO '${file}'`, 'SHOW BINARY LOGS')).length === 1,
+    );
+    await source.insert(2);
+    await source.restart();
+    await source.skip('LogPurged');
+    assert.deepEqual(await source.sent(), [2]);
+  });
+
+  test('stops if the Mysql is on another timeline, has lost a transaction that it has read, or was created again', async () => {
+    await using source = await aSource();
+    await source.insert(1);
+    await source.caughtUp();
+    const skipsAfter = async (change: () => Promise<unknown>, why: RegExp, id: number) => {
+      await source.stop();
+      await change();
+      await source.insert(id);
+      await source.restart();
+      assert.match(await source.skip('MysqlRestored'), why);
+      await source.reports('Streaming');
+      await source.insert(id + 1);
+      await source.caughtUp();
+    };
+    /** Rewrites the record, so that the source has read what the server does not have. */
+    const pretend = async (changes: (position: NonNullable<ReturnType<typeof positionIn>>) => object) => {
+      const position = positionIn(source.record) ?? assert.fail();
+      source.createRecord({ position: JSON.stringify({ ...position, ...changes(position) }) });
+    };
+    const marker = newTimeline(new Date(), await executedOn(primary), 'restore');
+    await skipsAfter(
+      () => primary.sql(`SET gtid_next = '${marker}:1'`, 'BEGIN', 'COMMIT'),
+      /was restored/,
+      10,
+    );
+    await skipsAfter(
+      () => pretend(({ last }) => ({ last: { ...last, committedAt: 1 } })),
+      /has used its GTID again/,
+      20,
+    );
+    source.timing = { ...source.timing, backlogMs: 300 };
+    const lost = 'aaaaaaaa-aaaa-1aaa-aaaa-aaaaaaaaaaaa:1';
+    await skipsAfter(() => pretend(({ done }) => ({ done: `${done},${lost}` })), /lacks transactions/, 30);
+    await skipsAfter(() => pretend(() => ({ mysqlUid: 'earlier' })), /created again/, 40);
+    assert.deepEqual(await source.sent(), [1, 11, 21, 31, 40, 41]);
+  });
+
+  test('writes its position into a record that was created again, but stops if both have lost it', async () => {
+    await using source = await aSource();
+    source.createRecord({ position: LOST_POSITION });
+    await source.insert(1);
+    await source.caughtUp();
+    await source.stop();
+    source.createRecord({ position: LOST_POSITION });
+    await source.insert(2);
+    await source.restart();
+    await source.skip('PositionLost');
+    await source.reports('Streaming');
+    await source.insert(3);
+    assert.deepEqual(await source.sent(), [1, 3]);
+  });
+
+  test('ends its pod when a second pod has taken over the record', async () => {
+    await using source = await aSource();
+    await source.stop();
+    const first = source.startPod();
+    await source.reports('Streaming');
+    void source.startPod();
+    await source.reports('Streaming');
+    await source.insert(1);
+    await assert.rejects(first, TakenOver);
+    await source.caughtUp();
+    assert.equal(source.receiver.distinct.length, 1);
+  });
+
+  test('warns of cascades exactly if the server does not log them, and of names that match nothing', async () => {
+    await using source = await aSource();
+    const { name } = source;
+    await source.restart({
+      tables: [`${name}.child`, `${name}.typo`],
+      excludeColumns: [`${name}.child.wrong`, `${name}.child.parent`],
+    });
+    await source.reports('Streaming');
+    await source.sql(
+      'CREATE TABLE child (id INT PRIMARY KEY, parent INT, FOREIGN KEY (parent) REFERENCES t (id) ON DELETE CASCADE)',
+      ...["INSERT INTO t VALUES (1, '')", 'INSERT INTO child VALUES (7, 1)', 'DELETE FROM t'],
+    );
+    await source.caughtUp();
+    const isLogged = source.receiver.accepted.some(({ data }) => data.op === 'd');
+    const { warnings } = await source.reports(
+      'Streaming',
+      ({ warnings }) => !`${warnings}`.includes(`no table: ${name}.child`),
+    );
+    assert.deepEqual(
+      warnings.map((one) => one.replace(/.*: /, '')),
+      [`${name}.child.wrong.`, `${name}.typo.`, ...(isLogged ? [] : [`${name}.child.`])],
+    );
+  });
+});
