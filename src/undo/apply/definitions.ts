@@ -138,7 +138,10 @@ export class Definitions {
     ];
   }
 
-  /** The statements that give a database its former defaults, and enable the events, which are created disabled. */
+  /**
+   * The statements that give a database its former defaults, and enable the events, which are created
+   * disabled.
+   */
   get statementsForUser(): string[] {
     const { databases, enabledEvents } = this.#recording;
     return [

@@ -81,7 +81,9 @@ const dropTables: Recorder = async (recording, step, tables) => {
   return completions;
 };
 
-/** A replica stores every event as disabled, so the restored copy mostly knows them from the agent's record. */
+/**
+ * A replica stores every event as disabled, so the restored copy mostly knows them from the agent's record.
+ */
 async function enabledEventsIn(db: UndoSession, database: string): Promise<string[]> {
   const hasRecord = (await db.run(FIND_EVENT_RECORD)).length > 0;
   const isRecorded = hasRecord

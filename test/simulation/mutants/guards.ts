@@ -35,6 +35,7 @@ import { sessions } from './areas/sessions.ts';
 import { settings } from './areas/settings.ts';
 import { shutdown } from './areas/shutdown.ts';
 import { sleep } from './areas/sleep.ts';
+import { sources } from './areas/sources.ts';
 import { starts } from './areas/starts.ts';
 import { tenants } from './areas/tenants.ts';
 import { undo } from './areas/undo.ts';
@@ -79,6 +80,7 @@ export const guards: readonly Guard[] = [
   ...pointInTime,
   ...archive,
   ...undo,
+  ...sources,
   ...unsafe,
   ...unlogged,
   ...healing,
