@@ -8,6 +8,7 @@ import { dropRequestsOf } from '../../api/drop-requests.ts';
 import { ensureAbsentRequestIds } from '../../api/ensure-absent-requests.ts';
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { connectionSecretName, selectorLabels } from '../../api/object-names-labels-and-ports.ts';
+import { admitsSources, SOURCE_USER } from '../../api/source.ts';
 import { presentUsers } from '../../api/spec-users.ts';
 import type { Failure } from '../../errors.ts';
 import { truncateText } from '../../util/truncate-text.ts';
@@ -63,7 +64,8 @@ const operationsStatus: StatusFragment = (facts, decision) => ({
 
 /** The fields about databases, users and tenants. */
 const databasesStatus: StatusFragment = ({ name, observed, initSql, sharing, drift }) => {
-  const [firstUser] = presentUsers(observed.mysql);
+  const sourceUser = admitsSources(observed.mysql.spec) && SOURCE_USER;
+  const firstUser = presentUsers(observed.mysql).find((user) => user.name !== sourceUser);
   const dropRequests = dropRequestsOf(observed.mysql);
   return {
     binding: firstUser && { name: connectionSecretName(name, firstUser.name) },
