@@ -12,7 +12,7 @@ metadata:
         { "type": "com.example.mysql.row.update", "description": "A row was updated." },
         { "type": "com.example.mysql.row.delete", "description": "A row was deleted." },
         { "type": "com.example.mysql.table.truncate", "description": "A table was truncated." },
-        { "type": "com.example.mysql.table.ddl", "description": "A table was created, altered, renamed or dropped." }
+        { "type": "com.example.mysql.table.ddl", "description": "A statement such as CREATE, ALTER, RENAME, DROP or ANALYZE has named a table." }
       ]
 spec:
   group: example.com

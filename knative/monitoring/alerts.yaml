@@ -134,6 +134,15 @@ spec:
             summary: The MysqlSource {{ $labels.namespace }}/{{ $labels.name }} is more than five minutes behind
             description: For ten minutes, a MysqlSource has been sending changes that are at least five minutes old
             runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlsourcelagging
+        - alert: MysqlSourceDeadLetters
+          # The second term covers a new pod whose counter is above zero when it is first scraped.
+          expr: max by (namespace, name) (increase(mysql_source_dead_letters_total[30m]) > 0 or (mysql_source_dead_letters_total > 0 unless mysql_source_dead_letters_total offset 30m))
+          for: 1m
+          labels: { severity: warning }
+          annotations:
+            summary: The MysqlSource {{ $labels.namespace }}/{{ $labels.name }} sends events to its dead-letter sink
+            description: In the last half hour, an event of a MysqlSource has gone to its dead-letter sink
+            runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlsourcedeadletters
         - alert: MysqlResyncFailing
           # Knative reports the reconciler as ready even if it can no longer start, so only this alert detects that.
           # If the resync has never succeeded, the time counts from the creation of its CronJob.

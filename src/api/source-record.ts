@@ -6,7 +6,10 @@ import type { ConfigMap } from 'kubernetes-types/core/v1.d.ts';
 import { isRecord } from '../util/is-record.ts';
 import { isStopReason, isWorkingReason, type SourceReason } from './source.ts';
 
-/** A transaction. Its commit time, in microseconds, tells it from a later one that has reused its GTID. */
+/**
+ * A transaction. Its commit time, in microseconds, tells it from a later one that has reused its GTID. The
+ * time of a view change is 0.
+ */
 export interface KnownTransaction {
   readonly gtid: string;
   readonly committedAt: number;
@@ -19,9 +22,18 @@ export interface SourcePosition {
   readonly done: string;
   /** The last of those that the source has read. */
   readonly last?: KnownTransaction | undefined;
-  /** A transaction of which only the first events have been delivered, with their number for each table. */
-  readonly partial?: (KnownTransaction & { readonly events: Readonly<Record<string, number>> }) | undefined;
+  readonly partial?: PartlyDelivered | undefined;
 }
+
+/** A transaction of which only the first events have been delivered. */
+interface PartlyDelivered extends KnownTransaction {
+  /** The number of those events for each table. */
+  readonly events: Readonly<Record<string, number>>;
+  /** True if the user has allowed to leave out its changes that cannot be sent. */
+  readonly isSkipped?: boolean;
+}
+
+export type ReportedStop = Pick<SourceReport, 'reason' | 'message'>;
 
 export interface SourceReport {
   /** The name of the pod that has written the report. */
@@ -31,7 +43,15 @@ export interface SourceReport {
   readonly lagSeconds: number;
   /** Sentences about changes that cause no event, and about names in the spec that match nothing. */
   readonly warnings: readonly string[];
+  /** The stop that an earlier pod has reported, until this one has read the log. */
+  readonly earlierStop?: ReportedStop | undefined;
 }
+
+/** Returns the stop that a report has, or that its pod has not got past yet. */
+export const stopIn = (report: SourceReport | undefined): ReportedStop | undefined =>
+  report && isStopReason(report.reason)
+    ? { reason: report.reason, message: report.message }
+    : report?.earlierStop;
 
 /** The value of `position` in a ConfigMap that replaces the one of a source that had begun. */
 export const LOST_POSITION = 'lost';

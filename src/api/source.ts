@@ -27,7 +27,8 @@ export const SOURCE_EVENT_TYPES = {
 
 /** The reasons of a MysqlSource's Ready condition that need no help. */
 const WORKING_REASONS = {
-  Streaming: 'with the status `True`: the pod reads the log of the primary, and the sink accepts its events',
+  Streaming:
+    'with the status `True`: the pod reads the log of the primary, and the sink or the dead-letter sink accepts its events',
   Asleep: 'with the status `True`: the Mysql sleeps or hibernates, and the source starts again with it',
   Starting: 'the pod does not run yet, or has not recorded where the source begins',
   Connecting: 'the pod cannot read the log at the moment, and keeps trying',

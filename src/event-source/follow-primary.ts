@@ -30,7 +30,7 @@ export const TIMING = {
   reconnectMs: 500,
   /** How long a failure lasts before it is reported. Most failovers and cold starts of a sink are shorter. */
   patienceMs: 10_000,
-  /** How often the source checks that it reads from the primary, and whether the cause of a stop is gone. */
+  /** How often the source checks its primary and its ConfigMap, and whether the cause of a stop is gone. */
   checkMs: 10_000,
   /** How long a new primary may lack transactions that the source has read from the former one. */
   backlogMs: 60_000,
@@ -66,7 +66,7 @@ export class PrimaryFollower {
   #areWarningsDue = true;
 
   constructor(options: FollowerOptions) {
-    const { settings, health, log, start, timing = TIMING } = options;
+    const { settings, health, start, timing = TIMING } = options;
     this.#options = options;
     this.#timing = timing;
     this.#progress = new Progress(health, timing.patienceMs);
@@ -80,10 +80,7 @@ export class PrimaryFollower {
         // An open dump would keep the member from purging its log for as long as the sink fails.
         this.#attempt.abort();
       },
-      onDeadLetter: (why) => {
-        health.counts.deadLetters += 1;
-        log(`an event went to the dead-letter sink, because ${why}`, 'warn');
-      },
+      onDeadLetter: (why) => health.onDeadLetter(why),
     });
   }
 
@@ -202,6 +199,7 @@ export class PrimaryFollower {
     signal.throwIfAborted();
     const why = await this.#sink.deliver(event, signal);
     if (why === undefined) this.#progress.onDelivered();
+    else this.#progress.onRefused();
     return why;
   }
 

@@ -1,6 +1,6 @@
 /** What a source's pod observes about itself, for its report, its readiness and its metrics. */
 import type { SourceReason } from '../api/source.ts';
-import type { SourceReport } from '../api/source-record.ts';
+import type { ReportedStop, SourceReport } from '../api/source-record.ts';
 import type { Log } from '../util/log-types.ts';
 
 /** The lag is rounded down to these steps, because each change of the report runs the reconciler. */
@@ -13,18 +13,29 @@ export class Health {
   waitingSince: number | undefined;
   reason: SourceReason = 'Starting';
   #message = 'The pod is connecting to the Mysql.';
+  #earlierStop: ReportedStop | undefined;
+  #deadLetterWarning: string | undefined;
   readonly #pod: string;
   readonly #log: Log;
 
-  constructor(pod: string, log: Log) {
+  constructor(pod: string, log: Log, earlierStop: ReportedStop | undefined) {
     this.#pod = pod;
     this.#log = log;
+    this.#earlierStop = earlierStop;
+  }
+
+  /** The warning keeps the first cause, because each change of the report runs the reconciler. */
+  onDeadLetter(why: string): void {
+    this.counts.deadLetters += 1;
+    this.#deadLetterWarning ??= `Events have gone to the dead-letter sink, first at ${new Date().toISOString()}, because ${why}.`;
+    this.#log(`an event went to the dead-letter sink, because ${why}`, 'warn');
   }
 
   set(reason: SourceReason, message: string): void {
     if (reason === this.reason && message === this.#message) return;
     this.reason = reason;
     this.#message = message;
+    if (reason !== 'Connecting') this.#earlierStop = undefined;
     this.#log(`${reason}: ${message}`, reason === 'Streaming' ? 'info' : 'warn');
   }
 
@@ -33,9 +44,17 @@ export class Health {
   }
 
   get report(): SourceReport {
-    const { reason, warnings, lagSeconds: lag } = this;
+    const { reason, lagSeconds: lag } = this;
+    const warnings = this.warnings.concat(this.#deadLetterWarning ?? []);
     const lagSeconds = LAG_STEPS_SECONDS.find((step) => step <= lag) ?? 0;
-    return { pod: this.#pod, reason, message: this.#message, lagSeconds, warnings };
+    return {
+      pod: this.#pod,
+      reason,
+      message: this.#message,
+      lagSeconds,
+      warnings,
+      earlierStop: this.#earlierStop,
+    };
   }
 
   get metrics(): string {

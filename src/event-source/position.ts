@@ -4,8 +4,22 @@ import type { Transaction } from '../mysql/binlog/gtid-event.ts';
 import { GtidSetBuilder } from '../mysql/binlog/gtid-set-builder.ts';
 import { timelineOf } from '../mysql/group/timeline-marker-gtids.ts';
 import { formatGtidSet, type GtidSet, has, parseGtidSet, union } from '../mysql/gtid.ts';
+import type { Step } from './log/committed-changes.ts';
 
 export const gtidOf = ({ source, number }: Transaction): string => `${source}:${number}`;
+
+/**
+ * Before MySQL 8.3, a view change takes a GTID, and each member logs its own time for it. So it gets none.
+ */
+const knownAs = (transaction: Transaction, isViewChange = false): KnownTransaction => ({
+  gtid: gtidOf(transaction),
+  committedAt: isViewChange ? 0 : transaction.committedAt,
+});
+
+const contradict = (known: KnownTransaction | undefined, met: KnownTransaction): boolean =>
+  known?.gtid === met.gtid && known.committedAt !== met.committedAt;
+
+type PartialTransaction = KnownTransaction & { readonly events: Map<string, number>; isSkipped?: boolean };
 
 export class Position {
   readonly mysqlUid: string;
@@ -14,7 +28,7 @@ export class Position {
   #earlier: GtidSet;
   /** The transactions that were added since `done` was last read, because a union for each would be slow. */
   #added = new GtidSetBuilder();
-  #partial: (KnownTransaction & { readonly events: Map<string, number> }) | undefined;
+  #partial: PartialTransaction | undefined;
 
   constructor({ mysqlUid, timeline, done, last, partial }: SourcePosition) {
     this.mysqlUid = mysqlUid;
@@ -45,14 +59,21 @@ export class Position {
   }
 
   addEvent(transaction: Transaction, table: string, number: number): void {
-    if (!this.#isPartial(transaction))
-      this.#partial = { gtid: gtidOf(transaction), committedAt: transaction.committedAt, events: new Map() };
-    this.#partial?.events.set(table, number);
+    this.#partialOf(transaction).events.set(table, number);
   }
 
-  addTransaction(transaction: Transaction): void {
+  /** Records the user's skip of what cannot be sent, because a later stop replaces the annotation. */
+  skipUndecodable(transaction: Transaction): void {
+    this.#partialOf(transaction).isSkipped = true;
+  }
+
+  skipsUndecodable(transaction: Transaction): boolean {
+    return this.#isPartial(transaction) && this.#partial?.isSkipped === true;
+  }
+
+  addTransaction(transaction: Transaction, isViewChange: boolean): void {
     this.#added.add(transaction.source, transaction.number);
-    this.last = { gtid: gtidOf(transaction), committedAt: transaction.committedAt };
+    this.last = knownAs(transaction, isViewChange);
     if (this.#isPartial(transaction)) this.#partial = undefined;
   }
 
@@ -61,11 +82,19 @@ export class Position {
     this.#earlier = union(this.#earlier, transactions);
   }
 
-  /** True if the source has met another transaction under this GTID, so that the server has lost that one. */
-  isContradictedBy(transaction: Transaction): boolean {
-    return [this.last, this.#partial].some(
-      (known) => known && known.committedAt !== transaction.committedAt && known.gtid === gtidOf(transaction),
-    );
+  /**
+   * True if the source has met another transaction under this GTID, so that the server has lost that one. The
+   * last transaction is compared at its end, because only that shows whether it is a view change.
+   */
+  isContradictedBy(transaction: Transaction, step: Step): boolean {
+    if (step.is === 'begin') return contradict(this.#partial, knownAs(transaction));
+    return step.is === 'end' && contradict(this.last, knownAs(transaction, step.isViewChange));
+  }
+
+  #partialOf(transaction: Transaction): PartialTransaction {
+    if (!this.#partial || !this.#isPartial(transaction))
+      this.#partial = { ...knownAs(transaction), events: new Map() };
+    return this.#partial;
   }
 
   #isPartial(transaction: Transaction): boolean {

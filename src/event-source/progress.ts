@@ -43,6 +43,11 @@ export class Progress {
     this.#onSuccess();
   }
 
+  /** The retries are over, and the source either stops or skips the event. */
+  onRefused(): void {
+    this.#sinkTrouble = undefined;
+  }
+
   onSinkFailing(why: string): void {
     this.#sinkTrouble = why;
     this.#report();
@@ -56,7 +61,7 @@ export class Progress {
   onFailure(why: string): void {
     this.#failingSince ??= performance.now();
     if (performance.now() - this.#failingSince >= this.#patienceMs)
-      this.#health.set('Connecting', `The source cannot read the log: ${why}.`);
+      this.#health.set('Connecting', `The source cannot read the log: ${why.replace(/\.$/, '')}.`);
   }
 
   #onSuccess(): void {

@@ -47,11 +47,13 @@ export async function readLog(reading: LogReading): Promise<void> {
   const again = contains(state.purged, last) ? EMPTY : last;
   const unwanted = only ? subtract(state.executed, only) : EMPTY;
   const dump = dumpOn(session, subtract(union(position.done, unwanted), again), signal, !only);
+  let transaction: Transaction | undefined;
   for await (const step of committedChanges(dump, selection)) {
-    if (step.is === 'begin' && position.isContradictedBy(step.transaction))
+    if (step.is === 'begin') transaction = step.transaction;
+    if (transaction && position.isContradictedBy(transaction, step))
       throw restored(
         position,
-        `The Mysql has lost the transaction ${gtidOf(step.transaction)}, and has used its GTID again.`,
+        `The Mysql has lost the transaction ${gtidOf(transaction)}, and has used its GTID again.`,
       );
     reading.onStep(step);
     await sender.take(step);

@@ -1,5 +1,6 @@
 /** Keeps a source's position and report in its ConfigMap, which is the only object that its pod may use. */
 import type { ConfigMap } from 'kubernetes-types/core/v1.d.ts';
+import { controllerOf } from '../api/kubernetes-object.ts';
 import { FIELD_MANAGER, type MysqlRef } from '../api/object-names-labels-and-ports.ts';
 import { sourceObjectName } from '../api/source.ts';
 import { positionIn, reportIn, type SourcePosition, type SourceReport } from '../api/source-record.ts';
@@ -9,7 +10,7 @@ import { objectPath } from '../kubernetes/resource-paths.ts';
 
 const REQUEST_TIMEOUT_MS = 5_000;
 
-/** Another pod has recorded a position since this one read the ConfigMap. */
+/** Another pod or another MysqlSource has taken the ConfigMap since this pod read it. */
 export class TakenOver extends Error {}
 
 export class SourceRecord {
@@ -19,20 +20,28 @@ export class SourceRecord {
   #live: Live<ConfigMap> | undefined;
   /** What the ConfigMap held when this pod started. */
   #loaded: ConfigMap['data'];
+  /** The UID of the MysqlSource that owned the ConfigMap then. */
+  #owner: string | undefined;
+  #answeredAt = 0;
+  readonly #trustMs: number;
 
-  constructor(send: Send, { namespace, name }: MysqlRef) {
+  /** The ConfigMap is read again after `trustMs` without a write, because it may have been deleted. */
+  constructor(send: Send, { namespace, name }: MysqlRef, trustMs: number) {
     this.#send = send;
+    this.#trustMs = trustMs;
     this.#path = objectPath('ConfigMap', namespace, sourceObjectName(name));
   }
 
   async load(): Promise<Live<ConfigMap>> {
     this.#live = await this.#request({ method: 'GET' });
     this.#loaded = this.#live.data;
+    this.#owner = controllerOf(this.#live)?.uid;
     return this.#live;
   }
 
   /** Writes what has changed. Calls must not overlap. Throws TakenOver, Retryable or Permanent. */
   async save(position: SourcePosition | undefined, report: SourceReport): Promise<void> {
+    if (performance.now() - this.#answeredAt >= this.#trustMs) this.#live = undefined;
     const live = this.#live ?? (await this.#reread(report.pod));
     const data = { ...(position && { position: JSON.stringify(position) }), report: JSON.stringify(report) };
     if (Object.entries(data).every(([key, text]) => live.data?.[key] === text)) return;
@@ -49,6 +58,8 @@ export class SourceRecord {
   /** A ConfigMap that was created again has no position, and gets this pod's. */
   async #reread(pod: string): Promise<Live<ConfigMap>> {
     const live = await this.#request({ method: 'GET' });
+    if (this.#owner && controllerOf(live)?.uid !== this.#owner)
+      throw new TakenOver('the ConfigMap belongs to another MysqlSource of the same name');
     const writer = reportIn(live)?.pod;
     const isAsLoaded = JSON.stringify(live.data) === JSON.stringify(this.#loaded);
     if (positionIn(live) && writer !== pod && !isAsLoaded)
@@ -57,8 +68,9 @@ export class SourceRecord {
     return live;
   }
 
-  #request(request: Omit<Parameters<Send>[0], 'path'>): Promise<Live<ConfigMap>> {
-    const sent = this.#send({ ...request, path: this.#path }, AbortSignal.timeout(REQUEST_TIMEOUT_MS));
-    return sent as Promise<Live<ConfigMap>>;
+  async #request(request: Omit<Parameters<Send>[0], 'path'>): Promise<Live<ConfigMap>> {
+    const live = await this.#send({ ...request, path: this.#path }, AbortSignal.timeout(REQUEST_TIMEOUT_MS));
+    this.#answeredAt = performance.now();
+    return live as Live<ConfigMap>;
   }
 }

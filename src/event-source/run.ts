@@ -7,7 +7,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { ConfigMap } from 'kubernetes-types/core/v1.d.ts';
 import { refKey } from '../api/object-names-labels-and-ports.ts';
 import { eventSourceOf, sourceSubject } from '../api/source.ts';
-import { positionIn } from '../api/source-record.ts';
+import { positionIn, reportIn, stopIn } from '../api/source-record.ts';
 import type { Live } from '../kubernetes/client-interface.ts';
 import type { Send } from '../kubernetes/request.ts';
 import { eventHeaders } from '../runtime/event/headers.ts';
@@ -53,9 +53,10 @@ export async function runSource({
   signal: ending,
   timing = TIMING,
 }: RunOptions): Promise<void> {
-  const health = new Health(settings.pod, log);
-  const record = new SourceRecord(api, settings);
-  const start = startIn(await record.load());
+  const record = new SourceRecord(api, settings, timing.checkMs);
+  const loaded = await record.load();
+  const health = new Health(settings.pod, log, stopIn(reportIn(loaded)));
+  const start = startIn(loaded);
   let saving: Promise<unknown> = Promise.resolve();
   let savedReport = '';
   const save = (): Promise<void> => {

@@ -38,7 +38,7 @@ export class TransactionSender {
     }
     const transaction = this.#transaction;
     if (!transaction) return;
-    if (step.is === 'end') this.#options.position.addTransaction(transaction);
+    if (step.is === 'end') this.#options.position.addTransaction(transaction, step.isViewChange);
     else if (step.is === 'obstacle') this.#stopUnlessSkipped(transaction, step.why);
     else if (step.is === 'rows' || step.is === 'ddl') await this.#sendChange(transaction, step);
   }
@@ -86,7 +86,9 @@ export class TransactionSender {
     const { position, skip, onSkipped } = this.#options;
     const message = `The transaction ${gtidOf(transaction)} cannot be sent whole, because ${why}.`;
     const id = stopId(position.timeline, gtidOf(transaction));
-    if (id !== skip) throw new Stop('NotDecodable', id, message, 'To leave out what cannot be sent of it');
+    if (id !== skip && !position.skipsUndecodable(transaction))
+      throw new Stop('NotDecodable', id, message, 'To leave out what cannot be sent of it');
+    position.skipUndecodable(transaction);
     onSkipped(message);
   }
 }

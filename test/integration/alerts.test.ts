@@ -137,6 +137,16 @@ const CASES: readonly (readonly [string, Series, readonly string[]])[] = [
     }),
     ['MysqlSourceLagging'],
   ],
+  [
+    'a source that has just sent its first dead letter',
+    but({ [`mysql_source_dead_letters_total{${SHOP}}`]: lately(5, 1) }),
+    ['MysqlSourceDeadLetters'],
+  ],
+  [
+    'a source whose dead letters are old',
+    but({ [`mysql_source_dead_letters_total{${SHOP}}`]: always(3) }),
+    [],
+  ],
   ['a recent crash', but({ [LAST_CRASH]: since(10) }), ['MysqlMemberCrashed']],
   ['an old crash', but({ [LAST_CRASH]: since(70) }), []],
   ['a follower that keeps up', but(following('Running', always(30))), []],

@@ -99,6 +99,7 @@ for (const [what, spec] of Object.entries({
       assert.fail(message);
     api.patch(api.kindOf(API_VERSION, 'Mysql'), 'default', 'db', 'json', JSON.parse(patch), USER);
     assert.deepEqual((await stage.converged()).sources, [SOURCE]);
+    assert.notEqual(stage.live('Mysql').status.binding?.name, 'db-event-source');
     assert.deepEqual([(await converge(stage)).reason, replicasOf(stage)], ['Starting', 1]);
   });
 
@@ -196,6 +197,15 @@ test('a source that has stopped lets its Mysql sleep, and still shows why it has
   stage.advance(60_000);
   assert.equal((await stage.converged()).state, 'Asleep');
   assert.deepEqual([(await converge(stage)).reason, replicasOf(stage)], ['LogPurged', 0]);
+});
+
+test('a source whose position is deleted while its Mysql sleeps says so', async () => {
+  await using stage = await streaming({ sleep: { afterIdle: '1m' } });
+  stage.advance(60_000);
+  assert.equal((await stage.converged()).state, 'Asleep');
+  const { api } = stage.cluster;
+  api.delete(api.kindOf('v1', 'ConfigMap'), 'default', OBJECT.name);
+  assert.equal((await converge(stage)).reason, 'PositionLost');
 });
 
 test('a source resolves a reference in its own namespace, and has no pod while that has no address', async () => {

@@ -5,8 +5,8 @@ import type { Live } from '../../api/kubernetes-object.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { ANNOTATION } from '../../api/object-names-labels-and-ports.ts';
 import { isReady } from '../../api/pod-readiness.ts';
-import { isAtRest, isStopReason, type SourceReason } from '../../api/source.ts';
-import { positionIn, reportIn } from '../../api/source-record.ts';
+import { isAtRest, type SourceReason } from '../../api/source.ts';
+import { positionIn, reportIn, stopIn } from '../../api/source-record.ts';
 import { whyNotReady } from '../facts/pod-trouble.ts';
 
 export interface Verdict {
@@ -49,15 +49,17 @@ export function verdictOn(mysql: Mysql, { record, deployment, pods }: SourceObje
 
 function verdictAtRest({ metadata, spec }: Mysql, record: ConfigMap | undefined): Verdict {
   const { namespace, name } = metadata;
-  const report = reportIn(record);
+  const stop = stopIn(reportIn(record));
   const wake =
     spec.size === 0
       ? 'give it members again'
       : `connect to it, or run: kubectl annotate -n ${namespace} mysql ${name} ${ANNOTATION.wake}=now`;
-  if (report && isStopReason(report.reason))
+  if (stop)
+    return { reason: stop.reason, message: `The source goes on only while the Mysql runs. ${stop.message}` };
+  if (record?.data?.position !== undefined && !positionIn(record))
     return {
-      reason: report.reason,
-      message: `The source goes on only while the Mysql runs. ${report.message}`,
+      reason: 'PositionLost',
+      message: `The source's position was deleted or damaged. The source says how to go on once the Mysql runs: ${wake}`,
     };
   return positionIn(record)
     ? { reason: 'Asleep', message: 'The source stops and starts with the Mysql.' }

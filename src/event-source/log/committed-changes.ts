@@ -13,7 +13,7 @@ export type Step =
   | { readonly is: 'begin'; readonly transaction: Transaction }
   | CommittedChange
   | Obstacle
-  | { readonly is: 'end' }
+  | { readonly is: 'end'; readonly isViewChange: boolean }
   /** Everything that has arrived so far is dealt with, and no transaction is half read. */
   | { readonly is: 'idle' };
 

@@ -33,7 +33,7 @@ const MAX_MAP_BYTES = 4 * 2 ** 20;
 const ROWS_HEADER_BYTES = HEADER + 8;
 const MAX_MAPS = 1_000;
 
-const EVENT = { xid: 16, xaPrepare: 38 } as const;
+const EVENT = { xid: 16, viewChange: 37, xaPrepare: 38 } as const;
 const BOUNDARY_TYPES: ReadonlySet<number> = new Set(Object.values(BOUNDARY_EVENTS));
 /**
  * The events that change nothing by themselves: a statement's variables (5, 13, 14), the file of a LOAD DATA
@@ -45,7 +45,7 @@ const BEGIN = Buffer.from('BEGIN');
 export type LogEntry =
   | Entry
   | { readonly is: 'begin'; readonly transaction: Transaction }
-  | { readonly is: 'end' };
+  | { readonly is: 'end'; readonly isViewChange: boolean };
 
 export class TransactionReader implements WholeEventReader, Disposable {
   readonly #selection: Selection;
@@ -56,6 +56,7 @@ export class TransactionReader implements WholeEventReader, Disposable {
   readonly #maps = new Map<number, { readonly bytes: Buffer; readonly map: TableMap } | null>();
   /** The bytes of the current transaction that have not been read yet. */
   #remaining = 0;
+  #isViewChange = false;
 
   constructor(selection: Selection, onEntry: (entry: LogEntry) => void) {
     this.#selection = selection;
@@ -113,12 +114,13 @@ export class TransactionReader implements WholeEventReader, Disposable {
     if (isOutside) return;
     this.#remaining -= bytes;
     if (this.#remaining < 0) throw damaged('a transaction is longer than its GTID event says');
-    if (this.#remaining === 0) this.#onEntry({ is: 'end' });
+    this.#isViewChange ||= type === EVENT.viewChange;
+    if (this.#remaining === 0) this.#onEntry({ is: 'end', isViewChange: this.#isViewChange });
   }
 
   #begin(event: Buffer): void {
     if (this.#remaining > 0) throw damaged('a transaction is shorter than its GTID event says');
-    this.#remaining = transactionLengthIn(event);
+    [this.#remaining, this.#isViewChange] = [transactionLengthIn(event), false];
     if (this.#maps.size > MAX_MAPS) this.#maps.clear();
     this.#onEntry({ is: 'begin', transaction: transactionIn(event) });
   }

@@ -25,7 +25,9 @@ export class RowEncoder {
         ? []
         : { place, key: `${JSON.stringify(column.name)}:`, encode: encoderOf(column, charsets) },
     );
-    this.#key = key.flatMap((place) => this.#columns.find((column) => column.place === place) ?? []);
+    const sentKey = key.flatMap((place) => this.#columns.find((column) => column.place === place) ?? []);
+    // A part of a key would make a function take different rows for the same one.
+    this.#key = sentKey.length === key.length ? sentKey : [];
     this.jsonPlaces = this.#columns.flatMap(({ place }) => (columns[place]?.type === TYPE.json ? place : []));
   }
 

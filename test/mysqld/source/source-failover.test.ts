@@ -46,6 +46,16 @@ test("a source's events rebuild the table through changes of the primary, purges
   await source.restart();
   await source.caughtUp();
 
+  // Before MySQL 8.3, the last transaction is now a view change, for which each member logs another time.
+  await third.sql('STOP GROUP_REPLICATION', 'START GROUP_REPLICATION');
+  await caughtUp(third, second);
+  await source.caughtUp();
+  await source.stop();
+  scene.primary = first;
+  await source.restart();
+  await source.reports('Streaming');
+  scene.primary = second;
+
   let isOver = false;
   const writers = [1, 2].map(async () => {
     for (let round = 0; !isOver && round < 2_000; round += 1, await pause(150))

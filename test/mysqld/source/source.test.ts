@@ -3,9 +3,10 @@
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { LOST_POSITION, positionIn } from '../../../src/api/source-record.ts';
+import { LOST_POSITION, positionIn, stopIn } from '../../../src/api/source-record.ts';
 import { TakenOver } from '../../../src/event-source/record.ts';
 import { newTimeline } from '../../../src/mysql/group/timeline-marker-gtids.ts';
+import { Receiver } from '../../support/event-receiver.ts';
 import { eventually } from '../../support/eventually.ts';
 import { Random, SEED } from '../../support/random.ts';
 import { executedOn } from '../support/content.ts';
@@ -199,6 +200,53 @@ describe('a source', { skip: noMysqld || without('sources', '8.0.20') }, () => {
     assert.deepEqual(await source.sent(), [1, 3, 4, 5]);
   });
 
+  test('gets past a transaction that needs two skips, and is Streaming after its sink has failed in between', async () => {
+    await using source = await aSource();
+    source.receiver.answer = () => 400;
+    await source.sql(
+      "SET binlog_format = 'MIXED'",
+      ...['BEGIN', "INSERT INTO t VALUES (1, '')", 'INSERT INTO t VALUES (2, UUID())', 'COMMIT'],
+    );
+    await source.skip('NotDecodable');
+    await source.reports('EventRejected');
+    source.receiver.answer = () => 503;
+    await source.skip('EventRejected');
+    await source.reports('SinkFailing');
+    source.receiver.answer = () => 400;
+    await source.reports('Streaming');
+    assert.deepEqual(await source.sent(), []);
+  });
+
+  test("keeps an earlier pod's stop in its report until it has read the log", async () => {
+    await using source = await aSource();
+    source.receiver.answer = () => 400;
+    await source.insert(1);
+    const { message } = await source.reports('EventRejected');
+    await source.stop();
+    source.isMysqlDown = true;
+    await source.restart();
+    assert.deepEqual(stopIn(await source.reports('Connecting')), { reason: 'EventRejected', message });
+    source.receiver.answer = () => 200;
+    source.isMysqlDown = false;
+    assert.equal(stopIn(await source.reports('Streaming')), undefined);
+  });
+
+  test('warns of events that went to the dead-letter sink, and sends no key of which a column is excluded', async () => {
+    await using source = await aSource('CREATE TABLE pairs (a INT, b INT, PRIMARY KEY (a, b))');
+    await using deadLetters = await Receiver.start();
+    source.receiver.answer = () => 400;
+    await source.restart({
+      deadLetterSink: { url: deadLetters.url },
+      excludeColumns: [`${source.name}.pairs.b`],
+    });
+    await source.sql('INSERT INTO pairs VALUES (1, 2)');
+    await source.reports('Streaming', ({ warnings }) => /dead-letter sink.*answers 400/.test(`${warnings}`));
+    assert.deepEqual(
+      deadLetters.accepted.map(({ data }) => [data.after, data.key]),
+      [[{ a: 1 }, null]],
+    );
+  });
+
   test('lets go of the log while its sink fails, and goes on in the middle of a large transaction', async () => {
     await using source = await aSource();
     const readers = () =>
@@ -278,6 +326,7 @@ describe('a source', { skip: noMysqld || without('sources', '8.0.20') }, () => {
   test('writes its position into a record that was created again, but stops if both have lost it', async () => {
     await using source = await aSource();
     source.createRecord({ position: LOST_POSITION });
+    await source.caughtUp();
     await source.insert(1);
     await source.caughtUp();
     await source.stop();
@@ -301,6 +350,17 @@ describe('a source', { skip: noMysqld || without('sources', '8.0.20') }, () => {
     await assert.rejects(first, TakenOver);
     await source.caughtUp();
     assert.equal(source.receiver.distinct.length, 1);
+  });
+
+  test('does not write its position into the record of a new source that has its name', async () => {
+    await using source = await aSource();
+    await source.stop();
+    source.createRecord(undefined, 'first');
+    const pod = source.startPod();
+    await source.reports('Streaming');
+    source.createRecord(undefined, 'second');
+    await assert.rejects(pod, TakenOver);
+    assert.equal(source.record?.data, undefined);
   });
 
   test('warns of cascades exactly if the server does not log them, and of names that match nothing', async () => {

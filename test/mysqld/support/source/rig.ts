@@ -3,6 +3,7 @@
  */
 import assert from 'node:assert/strict';
 import type { ConfigMap } from 'kubernetes-types/core/v1.d.ts';
+import { API_VERSION, SOURCE_KIND } from '../../../../src/api/object-names-labels-and-ports.ts';
 import {
   SOURCE_PRIVILEGES,
   SOURCE_USER,
@@ -10,6 +11,7 @@ import {
   sourceObjectName,
 } from '../../../../src/api/source.ts';
 import { positionIn, reportIn, type SourceReport } from '../../../../src/api/source-record.ts';
+import type { JsonObject } from '../../../../src/dev/fakes/kubernetes/index.ts';
 import { type ServedCluster, serveCluster } from '../../../../src/dev/fakes/serve-cluster.ts';
 import { runSource } from '../../../../src/event-source/run.ts';
 import { type Send, sender } from '../../../../src/kubernetes/request.ts';
@@ -17,6 +19,7 @@ import { contains, parseGtidSet } from '../../../../src/mysql/gtid.ts';
 import type { Target } from '../../../../src/mysql/sql/connect.ts';
 import { Receiver } from '../../../support/event-receiver.ts';
 import { eventually } from '../../../support/eventually.ts';
+import { aSource } from '../../../support/sources.ts';
 import { executedOn } from '../content.ts';
 import { ACCESS } from '../group.ts';
 import type { Pod } from '../pod.ts';
@@ -68,6 +71,8 @@ export class SourceRig implements AsyncDisposable {
   readonly log: string[] = [];
   settings: SourceSettings;
   timing = TIMING;
+  /** While this is true, the pods' new logins to the primary fail. */
+  isMysqlDown = false;
   readonly #servers: Servers;
   readonly #running = new Set<{ end(isKill: boolean): Promise<unknown> }>();
   #pods = 0;
@@ -95,13 +100,24 @@ export class SourceRig implements AsyncDisposable {
     return rig;
   }
 
-  createRecord(data?: Record<string, string>): void {
+  /** With `owner`, the record belongs to a new MysqlSource of that name. */
+  createRecord(data?: Record<string, string>, owner?: string): void {
     const { api } = this.served.cluster;
     const name = sourceObjectName('changes');
     if (this.record) api.delete(api.kindOf('v1', 'ConfigMap'), 'default', name);
+    const ownerReferences = owner ? [this.#newOwner(owner)] : [];
     this.served.cluster.applyAll([
-      { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, ...(data && { data }) },
+      { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, ownerReferences }, ...(data && { data }) },
     ]);
+  }
+
+  #newOwner(name: string): JsonObject {
+    const { cluster } = this.served;
+    const [apiVersion, kind] = [API_VERSION, SOURCE_KIND];
+    cluster.applyAll([{ ...aSource(), metadata: { name } }]);
+    const { metadata } =
+      cluster.api.find(cluster.api.kindOf(apiVersion, kind), 'default', name) ?? assert.fail();
+    return { apiVersion, kind, name, uid: (metadata as { uid: string }).uid, controller: true };
   }
 
   get record(): ConfigMap | undefined {
@@ -124,7 +140,7 @@ export class SourceRig implements AsyncDisposable {
       notifyUrl: this.served.api.url,
       statusHost: '127.0.0.1',
       statusPort: 0,
-      primary: () => targetOf(this.#servers.primary),
+      primary: () => ({ ...targetOf(this.#servers.primary), ...(this.isMysqlDown && { password: 'wrong' }) }),
       members: () => this.#servers.members.map(targetOf),
     };
     const log = (line: string) => void this.log.push(line);

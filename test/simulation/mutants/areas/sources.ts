@@ -27,7 +27,7 @@ export const sources: readonly Guard[] = [
     name: 'source-reused-gtid',
     against: 'a source takes new transactions for lost ones that had their GTIDs, and skips them',
     file: 'src/event-source/read-log.ts',
-    find: 'position.isContradictedBy(step.transaction)',
+    find: 'position.isContradictedBy(transaction, step)',
     replace: 'false',
     killers,
     testPattern: 'another timeline',
