@@ -42,8 +42,8 @@ test('a secondary applies the deletion of a parent only after the undo that has 
   await using job = await scene.undo([mistake]);
   await job.plan();
   const reader = await secondary.connect();
-  for (const statement of ['BEGIN', 'SELECT * FROM family.children WHERE id IN (1, 2) FOR SHARE'])
-    await reader.query(statement);
+  // A row lock would not delay the undo there, because the applier rolls back whoever holds it.
+  await reader.query('LOCK TABLES family.children READ');
   await job.confirm();
   await scene.sql('DELETE FROM family.parents WHERE id = 2', 'DELETE FROM family.parents WHERE id = 3');
   // Give the secondary time to apply the deletions too early.
