@@ -20,7 +20,10 @@ const LONG_SECONDS = 3_600;
  * Each change raises its row's version by one, so the versions show every event that is missing or misplaced.
  */
 export async function countFaults(rows: number, failovers: number) {
-  await using scene = await Scene.create(3, await Machine.create());
+  const machine = await Machine.create();
+  // A killed member needs this in its option file, where spec.config would put it.
+  machine.settings = ['binlog_row_metadata=FULL'];
+  await using scene = await Scene.create(3, machine);
   const [first = scene.primary, ...others] = scene.members;
   await prepareForSources(first, ...others);
   await scene.sql('CREATE DATABASE app', 'CREATE TABLE app.counters (id INT PRIMARY KEY, version BIGINT)');
