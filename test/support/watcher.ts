@@ -95,6 +95,7 @@ const labels = { app: 'mysql' };
 const SPECS: Partial<Record<Kind, JsonObject>> = {
   Mysql: { size: 1, image: 'mysql:8.4' },
   MysqlDatabase: { mysql: { name: 'db' }, users: [{ name: 'app', access: 'owner' }] },
+  MysqlSource: { mysql: { name: 'db' }, tables: ['app.orders'], sink: { uri: 'http://sink.test' } },
   Pod: { containers },
   Job: { template: { spec: { containers, restartPolicy: 'Never' } } },
   Service: { clusterIP: 'None' },
