@@ -160,10 +160,10 @@ describe('the bundles', () => {
     );
   });
 
-  test("only the watcher's bundle contains undici and the official Kubernetes client's Watch, and no other program contains a part of that client", () => {
+  test('only the bundles of the source and the watcher contain undici, and no program but the watcher contains a part of the official Kubernetes client', () => {
     const holding = (part: string): readonly string[] =>
       bundles.filter(({ inputs }) => inputs.some((path) => path.includes(part))).map(({ name }) => name);
-    assert.deepEqual(holding('node_modules/undici/'), ['watch']);
+    assert.deepEqual(holding('node_modules/undici/'), ['source', 'watch']);
     assert.deepEqual(holding('node_modules/@kubernetes/'), ['watch', 'kubeconfig']);
   });
 
