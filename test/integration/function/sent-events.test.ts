@@ -18,6 +18,8 @@ import { simulatedArchiverPorts } from '../../../src/dev/fakes/archiver-binlog-s
 import { handlerFor } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { modelledTenants } from '../../../src/dev/fakes/mysql/index.ts';
 import { startDoorbell } from '../../../src/doorbell/wake-on-connect-proxy.ts';
+import { runSource } from '../../../src/event-source/run.ts';
+import { settingsFrom as sourceSettingsFrom } from '../../../src/event-source/settings-from-env.ts';
 import { reconcilerNotifier } from '../../../src/pooler/notify-reconciler.ts';
 import { settingsFrom as poolerSettingsFrom } from '../../../src/pooler/settings-from-env.ts';
 import { readArchiveConfig, readConfig } from '../../../src/runtime/config.ts';
@@ -106,6 +108,29 @@ test("a pooler's notification starts a reconcile, also with the doorbell's sourc
   await server.post(notify('default/old', { 'ce-source': '/mysql/default/old/doorbell' }));
   await until('both Mysqls are reconciled', () => reconciled.length === 2);
   assert.deepEqual(reconciled, ['new', 'old']);
+});
+
+test("a source's notification is a valid CloudEvent that names the MysqlSource", async () => {
+  await using sink = await aSink();
+  await using primary = await serve(() => undefined);
+  primary.server.on('connection', (socket) => socket.destroy());
+  const settings = sourceSettingsFrom({
+    SOURCE_SETTINGS: JSON.stringify({ namespace: 'default', name: 'orders', sink: { url: sink.url } }),
+    PRIMARY: new URL(primary.url).host,
+    POD_NAME: 'pod',
+    NUDGE_URL: sink.url,
+    LISTEN_HOST: host,
+    STATUS_PORT: '0',
+  });
+  const ending = new AbortController();
+  const api = async () => ({ metadata: {} });
+  const running = runSource({ settings, api, log: () => undefined, signal: ending.signal });
+  await using stack = new AsyncDisposableStack();
+  stack.defer(() => running);
+  stack.defer(() => ending.abort());
+  assert.deepEqual(await validEventsIn(sink), [
+    `${NOTIFICATION} from /apis/example.com/v1alpha1/namespaces/default/mysqlsources/orders about default/orders.mysqlsource`,
+  ]);
 });
 
 test("the watcher's events about an added, a changed and a deleted object are valid CloudEvents", async () => {
@@ -227,6 +252,7 @@ test('the CloudEvents tests in this file cover every place where a deployed prog
     'src/backup/archiver/start-server.ts',
     'src/controller/reconciler.ts',
     'src/doorbell/notify-reconciler.ts',
+    'src/event-source/run.ts',
     'src/runtime/event/post.ts',
     'src/runtime/event/reference-event.ts',
     'src/watcher/watcher.ts',
