@@ -248,7 +248,8 @@ describe('the release', { skip: withoutKubectl }, () => {
       );
       // Expect no Namespace object from the chart, because Helm creates the namespace itself.
       const { 'Namespace mysql-operator': _, ...expected } = objectsOf(stdout);
-      for (const crd of CRDS) expected[crd].metadata.annotations = { 'helm.sh/resource-policy': 'keep' };
+      for (const { metadata } of CRDS.map((crd) => expected[crd]))
+        metadata.annotations = { ...metadata.annotations, 'helm.sh/resource-policy': 'keep' };
       assert.deepEqual(await template('--set', 'monitoring=true'), expected);
     });
 
