@@ -3,7 +3,7 @@
  * are generated from crds/mysqlsource.yaml (`npm run generate`).
  */
 import type { Condition, Mysql, MysqlSpec } from './mysql.ts';
-import { ANNOTATION, LABEL, type MysqlRef } from './object-names-labels-and-ports.ts';
+import { ANNOTATION, API_VERSION, LABEL, type MysqlRef } from './object-names-labels-and-ports.ts';
 import type { MysqlSourceSpec, MysqlSourceStatus } from './source.generated.ts';
 import { presentUsers } from './spec-users.ts';
 
@@ -120,7 +120,7 @@ export const sourceSelector = (source: string): Record<string, string> => ({
 
 /** Returns the attribute `source` of a source's events. */
 export const eventSourceOf = ({ namespace, name }: MysqlRef): string =>
-  `/apis/example.com/v1alpha1/namespaces/${namespace}/mysqlsources/${name}`;
+  `/apis/${API_VERSION}/namespaces/${namespace}/mysqlsources/${name}`;
 
 /** The HTTP port of a source's readiness and metrics. */
 export const SOURCE_STATUS_PORT = 8_081;

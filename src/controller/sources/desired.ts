@@ -39,6 +39,7 @@ import type { DesiredSettings } from '../desired/operator-settings-types.ts';
 import { withCommonMetadata } from '../desired/owner-references.ts';
 import { podSecurity, restricted } from '../desired/pod-security.ts';
 import { placement, withoutOperatorKeys } from '../desired/pod-template.ts';
+import { RBAC, sameNameRoleBinding } from '../desired/role-binding.ts';
 import { NATIVE_SIDECARS } from '../desired/service-mesh-annotations.ts';
 import type { Sinks } from './resolve-sink.ts';
 
@@ -50,8 +51,6 @@ export interface SourceContext {
   readonly image: string;
   readonly settings: Pick<DesiredSettings, 'notifyUrl' | 'podDefaults'>;
 }
-
-const RBAC = 'rbac.authorization.k8s.io';
 
 /** These flags keep the young generation small, and make V8 free the buffers of large rows soon. */
 export const SOURCE_NODE_FLAGS: readonly string[] = [
@@ -106,17 +105,8 @@ export function sourceRole(context: SourceContext): Named<Role> {
   };
 }
 
-export function sourceRoleBinding(context: SourceContext): Named<RoleBinding> {
-  const metadata = metadataOf(context);
-  const { name, namespace } = metadata;
-  return {
-    apiVersion: `${RBAC}/v1`,
-    kind: 'RoleBinding',
-    metadata,
-    roleRef: { apiGroup: RBAC, kind: 'Role', name },
-    subjects: [{ kind: 'ServiceAccount', name, namespace }],
-  };
-}
+export const sourceRoleBinding = (context: SourceContext): Named<RoleBinding> =>
+  sameNameRoleBinding(metadataOf(context));
 
 export function sourceDeployment(context: SourceContext): Named<Deployment> {
   const { source, mysql } = context;

@@ -10,8 +10,7 @@ import type { Mysql } from '../../../api/mysql.ts';
 import { agentName, GROUP, PLURAL, podName } from '../../../api/object-names-labels-and-ports.ts';
 import type { Membership } from '../../desired/operator-settings-types.ts';
 import { ownedMetadata } from '../../desired/owner-references.ts';
-
-const RBAC = 'rbac.authorization.k8s.io';
+import { RBAC, sameNameRoleBinding } from '../../desired/role-binding.ts';
 
 const metadataOf = (mysql: Mysql): Named['metadata'] => ownedMetadata(mysql, agentName(mysql.metadata.name));
 
@@ -49,17 +48,7 @@ export function agentRole(
   };
 }
 
-export function agentRoleBinding(mysql: Mysql): Named<RoleBinding> {
-  const metadata = metadataOf(mysql);
-  const { name, namespace } = metadata;
-  return {
-    apiVersion: `${RBAC}/v1`,
-    kind: 'RoleBinding',
-    metadata,
-    roleRef: { apiGroup: RBAC, kind: 'Role', name },
-    subjects: [{ kind: 'ServiceAccount', name, namespace }],
-  };
-}
+export const agentRoleBinding = (mysql: Mysql): Named<RoleBinding> => sameNameRoleBinding(metadataOf(mysql));
 
 /**
  * Builds the Secret into which Kubernetes writes the agent's token. A projected token would not work, because
