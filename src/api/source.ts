@@ -131,7 +131,10 @@ export interface SinkAddress {
   readonly authorities?: string;
 }
 
-/** What a source's pod is to do. It gets this as JSON in the variable SOURCE_SETTINGS. */
+/**
+ * The configuration of a source's pod, which the pod reads as JSON from the environment variable
+ * SOURCE_SETTINGS.
+ */
 export interface SourceSettings extends MysqlRef {
   readonly mysqlUid: string;
   readonly tables: readonly string[];

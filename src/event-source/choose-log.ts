@@ -16,7 +16,7 @@ import { Stop, stopId } from './stop.ts';
 
 const FROM_NOW = 'Read the tables anew. To go on with the changes from now on';
 
-/** Returns the stop for a Mysql whose data no longer contain all that the source has read. */
+/** Returns the error that stops the source when the Mysql has lost transactions that the source has read. */
 export const restored = (position: Position, why: string): Stop =>
   new Stop(
     'MysqlRestored',
@@ -33,7 +33,10 @@ export const positionLost = (record: string): Stop =>
  */
 export class PrimaryBehind extends Error {}
 
-/** Returns the stop for another Mysql or another timeline, and the position at which skipping it goes on. */
+/**
+ * Checks whether the Mysql was restored or created again since the position was recorded. If so, it returns
+ * the error that stops the source, and the position from which the source continues if the user allows that.
+ */
 export function discontinuity(
   position: Position,
   { executed }: ServerState,
@@ -81,7 +84,10 @@ export async function findLogs(
   return { purged, silent };
 }
 
-/** The id leaves out what is purged, because that grows while the source is stopped. */
+/**
+ * Returns the error that stops the source when no member has the binary log that it needs. The error's id
+ * does not depend on the purged GTIDs, because that set grows while the source is stopped.
+ */
 export const logPurged = (position: Position, silent: readonly string[]): Stop =>
   new Stop(
     'LogPurged',
@@ -90,6 +96,6 @@ export const logPurged = (position: Position, silent: readonly string[]): Stop =
     'Read the tables anew. To go on with the oldest log that is left',
   );
 
-/** Returns the transactions that the source needs, and that a server has executed but has no log of. */
+/** Returns the GTIDs in a server's gtid_purged that the source has not read yet. */
 export const missingOn = ({ purged }: ServerState, position: Position): GtidSet =>
   subtract(purged, position.done);

@@ -1,4 +1,7 @@
-/** Finds the changes for which a source will send no event, and the names in its spec that match nothing. */
+/**
+ * Builds a source's status.warnings. They name the tables that foreign keys change without a row event, and
+ * the entries of the spec that match no table or column.
+ */
 import type { SourceSettings } from '../api/source.ts';
 import { shownTable } from '../mysql/sql/catalog.ts';
 import { quoteText } from '../mysql/sql/quote.ts';

@@ -42,7 +42,10 @@ export interface FollowerOptions {
   readonly settings: PodSettings;
   readonly health: Health;
   readonly log: Log;
-  /** The recorded position, or what a record holds in place of a lost one, or undefined for a new source. */
+  /**
+   * The position in the source's ConfigMap, or undefined for a new source. If the position was lost, `lostIn`
+   * has the ConfigMap's UID and the unusable value, from which the id for a skip is derived.
+   */
   readonly start: Position | { readonly lostIn: string } | undefined;
   /**
    * Records the position at once. A new source is not ready before that, because a restart would skip rows.
@@ -60,7 +63,7 @@ export class PrimaryFollower {
   /** Ends the connections of the current attempt. */
   #attempt = new AbortController();
   #behindSince: number | undefined;
-  /** True once the user has allowed to go on at the end of the log. */
+  /** True once the user has allowed the source to skip to the current end of the binary log. */
   #startsAnew = false;
   #isSaved: boolean;
   #areWarningsDue = true;
@@ -84,7 +87,9 @@ export class PrimaryFollower {
     });
   }
 
-  /** Runs until `signal` aborts, or until a stop that only the user can end. */
+  /**
+   * Follows the binary log until `signal` aborts, or until the source stops for a cause that needs the user.
+   */
   async run(signal: AbortSignal): Promise<void> {
     signal.addEventListener('abort', () => this.#attempt.abort());
     while (!signal.aborted) {

@@ -3,7 +3,9 @@ import type { SourceReason } from '../api/source.ts';
 import type { ReportedStop, SourceReport } from '../api/source-record.ts';
 import type { Log } from '../util/log-types.ts';
 
-/** The lag is rounded down to these steps, because each change of the report runs the reconciler. */
+/**
+ * The values to which the lag in the status is rounded down, because each change of it causes a reconcile.
+ */
 const LAG_STEPS_SECONDS = [86_400, 21_600, 3_600, 900, 300, 60, 30, 10];
 
 export class Health {
@@ -24,7 +26,10 @@ export class Health {
     this.#earlierStop = earlierStop;
   }
 
-  /** The warning keeps the first cause, because each change of the report runs the reconciler. */
+  /**
+   * Counts an event that went to the dead-letter sink. The warning in the status names only the first one,
+   * because each change of it causes a reconcile.
+   */
   onDeadLetter(why: string): void {
     this.counts.deadLetters += 1;
     this.#deadLetterWarning ??= `Events have gone to the dead-letter sink, first at ${new Date().toISOString()}, because ${why}.`;

@@ -25,7 +25,10 @@ export class Progress {
     [this.#backlog, this.#checkTrouble] = [executed, undefined];
   }
 
-  /** A connect alone is no success, because a damaged log fails at the same place after each one. */
+  /**
+   * Updates the lag and the state as the log is read. Connecting alone does not count as a success, because a
+   * damaged log fails at the same place after each reconnect.
+   */
   onStep(step: Step, position: Position): void {
     if (step.is === 'begin') {
       this.#isNew = !position.has(step.transaction);
@@ -43,7 +46,9 @@ export class Progress {
     this.#onSuccess();
   }
 
-  /** The retries are over, and the source either stops or skips the event. */
+  /**
+   * Ends the state SinkFailing after the sink's final refusal of an event, because that event is not retried.
+   */
   onRefused(): void {
     this.#sinkTrouble = undefined;
   }

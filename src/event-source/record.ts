@@ -20,7 +20,7 @@ export class SourceRecord {
   #live: Live<ConfigMap> | undefined;
   /** What the ConfigMap held when this pod started. */
   #loaded: ConfigMap['data'];
-  /** The UID of the MysqlSource that owned the ConfigMap then. */
+  /** The UID of the MysqlSource that owned the ConfigMap when this pod started. */
   #owner: string | undefined;
   #answeredAt = 0;
   readonly #trustMs: number;

@@ -12,7 +12,10 @@ export class Stop extends Error {
   override readonly name = 'Stop';
   readonly reason: StopReason;
   readonly id: string;
-  /** The words that precede the command with the id, such as `To leave out this event`. */
+  /**
+   * The sentence in the status that introduces the kubectl command for a skip, and says what that command
+   * does.
+   */
   readonly skipping: string;
 
   constructor(reason: StopReason, id: string, message: string, skipping: string) {

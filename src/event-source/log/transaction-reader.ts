@@ -125,7 +125,10 @@ export class TransactionReader implements WholeEventReader, Disposable {
     this.#onEntry({ is: 'begin', transaction: transactionIn(event) });
   }
 
-  /** Keeps the parsed map of a table that has not changed, so that its columns are described only once. */
+  /**
+   * Parses a Table_map event, unless it equals the last one of that table, so that the table's encoders are
+   * reused.
+   */
   #onTableMap(event: Buffer): void {
     const id = tableIdIn(event);
     if (this.#maps.get(id)?.bytes.equals(event.subarray(HEADER))) return;

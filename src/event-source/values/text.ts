@@ -1,4 +1,4 @@
-/** Turns the text of any character set into JSON. */
+/** Encodes the value of a text column as JSON, whatever the column's character set is. */
 import { isAscii, isUtf8 } from 'node:buffer';
 
 /** A value as JSON text. It is a promise only if the server has to convert the value. */
