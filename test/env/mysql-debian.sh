@@ -5,10 +5,14 @@ set -euo pipefail
 # shellcheck source=test/env/conda.sh
 . "$(dirname "$0")/conda.sh"
 version=$1 folder=$TEST_TOOLS/${1%.*}/bin
+libraries=$folder/root/usr/lib/$(uname -m)-linux-gnu
+
+# Makes the server use glibc's allocator, as the official image does. Debian links it with tcmalloc, so that
+# library's name is pointed at one that defines no malloc.
+use_glibc_allocator() { ln -sf libm.so.6 "$libraries/libtcmalloc.so.4"; }
 
 # Writes each missing launcher. The programs need a newer libc than the system has, so they start through their own loader.
 write_launchers() {
-  libraries=$folder/root/usr/lib/$(uname -m)-linux-gnu
   for program in "$folder"/root/usr/{sbin/mysqld,bin/mysql,bin/mysqlbinlog,bin/mysql_tzinfo_to_sql}; do
     [ ! -e "$folder/${program##*/}" ] || continue
     printf '#!/bin/sh\nexec %q --library-path %q %q "$@"\n' "$libraries"/ld-linux-*.so.? "$libraries" "$program" |
@@ -18,6 +22,7 @@ write_launchers() {
 
 if [ "$(cat "$folder/.fetched" 2>/dev/null)" = "$version" ]; then
   write_launchers
+  use_glibc_allocator
   exit 0
 fi
 fail() { echo "MySQL $version: $1. Set DEBIAN_MIRROR to a Debian archive whose unstable has it" >&2; exit 1; }
@@ -40,4 +45,5 @@ rm -rf "$folder"
 mkdir -p "$folder"
 for package in "$work"/archives/*.deb; do dpkg-deb --extract "$package" "$folder/root"; done
 write_launchers
+use_glibc_allocator
 echo "$version" >"$folder/.fetched"
