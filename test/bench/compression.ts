@@ -4,18 +4,15 @@
  */
 import assert from 'node:assert/strict';
 import { serveStore } from '../../src/dev/fakes/store/index.ts';
-import { newTimeline } from '../../src/mysql/group/timeline-marker-gtids.ts';
-import { contains, EMPTY } from '../../src/mysql/gtid.ts';
 import { Misused } from '../../src/tools/script-cli-runner.ts';
 import { Bucket } from '../mysqld/support/bucket.ts';
-import { AGENT_MIB, AGENT_SHARE, Cgroup } from '../mysqld/support/cgroup.ts';
-import { executedOn } from '../mysqld/support/content.ts';
-import { bootstrap, joinGroup, restart, signal, writable } from '../mysqld/support/defaults.ts';
-import { ACCESS, answers, Machine, membersOf, stateOf } from '../mysqld/support/group.ts';
+import { bootstrap, restart, signal } from '../mysqld/support/defaults.ts';
+import { ACCESS, membersOf, stateOf } from '../mysqld/support/group.ts';
 import { runJob } from '../mysqld/support/job.ts';
 import type { Pod } from '../mysqld/support/pod.ts';
 import { eventually } from '../support/eventually.ts';
 import { CASES, type Case, SCHEMA } from './compression-cases.ts';
+import { appliedOrKilled, cgroupIn, sampled, startLimitedGroup } from './limited-group.ts';
 
 /**
  * Runs the named transactions of compression-cases.ts, and prints each one's memory use as a JSON line.
@@ -38,28 +35,11 @@ type Group = Awaited<ReturnType<typeof startGroup>>;
 const hasKills = ({ cgroups }: Group): boolean => cgroups.some(({ killed }) => killed > 0);
 
 async function startGroup(stack: AsyncDisposableStack, limit: number) {
-  const limited = (mib: number) =>
-    stack.adopt(new Cgroup(mib), async (cgroup) => {
-      await eventually('its processes are gone', 30, async () => cgroup[Symbol.dispose]() ?? true);
-    });
-  const cgroups = [0, 1, 2].map(() => limited(limit - AGENT_MIB));
-  const jobCgroup = limited(limit);
-  const machine = stack.use(await Machine.onDisk());
-  const bucket = stack.use(new Bucket(await serveStore(), machine));
-  const primary = await machine.prepared(0);
-  const pods = [primary, await machine.prepared(1), await machine.prepared(2)];
-  for (const pod of pods) {
-    pod.cgroup = cgroups[pod.member.ordinal];
-    pod.variables = AGENT_SHARE;
-    pod.start();
-  }
-  for (const pod of pods) await answers(pod);
-  const history = newTimeline(new Date(), EMPTY, 'the first one');
-  await membersOf(primary).bootstrap(primary.member, ACCESS, { expected: '', history }, signal);
-  await writable(primary);
-  for (const pod of pods.slice(1)) await joinGroup(pod, primary, pods);
-  await primary.sql(...SCHEMA);
-  return { primary, pods, cgroups, jobCgroup, bucket };
+  const jobCgroup = cgroupIn(stack, limit);
+  const group = await startLimitedGroup(stack, limit);
+  const bucket = stack.use(new Bucket(await serveStore(), group.machine));
+  await group.primary.sql(...SCHEMA);
+  return { ...group, jobCgroup, bucket };
 }
 
 async function measure(group: Group, { prepare, run, restore }: Case) {
@@ -114,41 +94,6 @@ async function measureRestore({ primary, pods, bucket, jobCgroup }: Group) {
   const pod = await bucket.volume();
   pod.cgroup = jobCgroup;
   return sampled([jobCgroup], () => runJob(pod, bucket.job({}), bucket.fake.env));
-}
-
-/** Runs `work`, and returns each cgroup's anonymous memory before it and its peak growth, in MiB. */
-async function sampled(cgroups: readonly Cgroup[], work: () => Promise<unknown>) {
-  const samples = cgroups.map((cgroup) => ({
-    cgroup,
-    before: cgroup.resident,
-    growth: 0,
-    kills: cgroup.killed,
-  }));
-  const timer = setInterval(() => {
-    for (const one of samples) one.growth = Math.max(one.growth, one.cgroup.resident - one.before);
-  }, 5);
-  const result = await work().then(
-    () => 'passed',
-    (error: NodeJS.ErrnoException) => `error ${error.errno ?? error.message}`,
-  );
-  clearInterval(timer);
-  const killed = samples.map(({ cgroup, kills }) => cgroup.killed - kills);
-  return {
-    result: killed.some(Boolean) ? 'killed' : result,
-    before: samples.map(({ before }) => before),
-    growth: samples.map(({ growth }) => growth),
-    killed,
-  };
-}
-
-async function appliedOrKilled({ primary, pods }: Group): Promise<void> {
-  const executed = await executedOn(primary);
-  for (const pod of pods)
-    await eventually(
-      `${pod.member.name} has applied it`,
-      300,
-      async () => Boolean(pod.cgroup?.killed) || contains(await executedOn(pod), executed),
-    );
 }
 
 const logBytes = async (pod: Pod): Promise<number> =>

@@ -16,6 +16,16 @@ const CHAINED = "SET block_encryption_mode = 'aes-128-cbc'";
 const randomBytes = (count: number) => `AES_ENCRYPT(REPEAT('x', ${count}), 'key', RANDOM_BYTES(16))`;
 const numbers = (count: number) => `FROM app.n a, app.n b, app.n c WHERE c.i < 10 LIMIT ${Math.floor(count)}`;
 
+/** The statements that create the table of numbers from which the large transactions select their rows. */
+export const NUMBERS: readonly string[] = [
+  'CREATE TABLE app.n (i INT PRIMARY KEY)',
+  `INSERT INTO app.n VALUES ${Array.from({ length: 1_000 }, (_, i) => `(${i})`)}`,
+];
+
+/** Returns an INSERT of `count` rows of 1,000 random bytes. */
+export const randomRows = (table: string, count: number): string =>
+  `INSERT INTO ${table} SELECT NULL, RANDOM_BYTES(1000) ${numbers(count)}`;
+
 /** Returns the large transactions by name, in the order in which they must run. */
 export async function largeTransactions(
   primary: Pod,
@@ -38,13 +48,12 @@ export async function largeTransactions(
   return {
     'bulk load': () =>
       primary.sql(
-        'CREATE TABLE app.n (i INT PRIMARY KEY)',
-        `INSERT INTO app.n VALUES ${Array.from({ length: 1_000 }, (_, i) => `(${i})`)}`,
+        ...NUMBERS,
         'CREATE TABLE app.tiny (id INT PRIMARY KEY AUTO_INCREMENT)',
         'CREATE TABLE app.large (id INT PRIMARY KEY, v LONGBLOB)',
         ...batches.flatMap((batch) => [
           `CREATE TABLE app.wide${batch} (id INT PRIMARY KEY AUTO_INCREMENT, v VARBINARY(1000))`,
-          `INSERT INTO app.wide${batch} SELECT NULL, RANDOM_BYTES(1000) ${numbers(rows)}`,
+          randomRows(`app.wide${batch}`, rows),
         ]),
       ),
     'updates in a row': () => primary.sql(...batches.map(update)),

@@ -14,6 +14,7 @@ import { ACCESS, answers, Machine, membersOf, stateOf } from '../mysqld/support/
 import { INSTALLED, noMysqld } from '../mysqld/support/installation.ts';
 import type { Pod } from '../mysqld/support/pod.ts';
 import { eventually } from '../support/eventually.ts';
+import { measureCommits } from './commits.ts';
 import { measureCompression } from './compression.ts';
 import { largeTransactions } from './memory-transactions.ts';
 
@@ -32,6 +33,9 @@ Prints the memory that the kernel cannot take back, of the member that needs mos
   --only archive   the archive function instead: the most resident memory that its process has while it reads transactions of 100 MB
   --only compression  compressed transactions instead: how much each member grows, the primary first, and which are killed
   --cases NAME,…   of --only compression (all)
+  --only commits   commits at the same instant instead, each of 0.9 times the size limit: how much each member grows, the primary first
+  --sessions N,…   of --only commits (2,4,8)
+  --config OPTION=VALUE,…  settings of the members for --only commits
   --help           this text`;
 
 interface Row {
@@ -56,6 +60,8 @@ const OPTIONS = {
   standalone: { type: 'boolean', default: false },
   only: { type: 'string' },
   cases: { type: 'string' },
+  sessions: { type: 'string', default: '2,4,8' },
+  config: { type: 'string' },
 } as const;
 
 async function main(values: Values<typeof OPTIONS>): Promise<void> {
@@ -64,12 +70,17 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   const atOnce = wholeNumber('at-once', values['at-once']);
   const mb = wholeNumber('mb', values.mb);
   const cache = Math.min(wholeNumber('cache', values.cache, 0), 99) / 100;
-  if (values.only !== undefined && !['archive', 'compression'].includes(values.only))
-    throw new Misused(`--only knows archive and compression, not ${values.only}`);
+  if (values.only !== undefined && !['archive', 'compression', 'commits'].includes(values.only))
+    throw new Misused(`--only knows archive, compression and commits, not ${values.only}`);
   if (noMysqld) throw new Misused(noMysqld);
   console.log(`MySQL ${INSTALLED?.version}`);
   if (values.only === 'compression') {
     for (const limit of limits) await measureCompression(limit, values.cases?.split(','));
+    return;
+  }
+  if (values.only === 'commits') {
+    const counts = values.sessions.split(',').map((count) => wholeNumber('sessions', count));
+    for (const limit of limits) await measureCommits(limit, counts, values.config?.split(',') ?? []);
     return;
   }
   if (values.only) return measureArchive();
