@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { aCluster, type ClusterBuilder, settings } from '../../../test/support/cluster.ts';
+import { aCluster, type ClusterBuilder, secondsAgo, settings } from '../../../test/support/cluster.ts';
 import { decide } from '../decide/decide.ts';
 import { factsOf } from '../facts/facts.ts';
 import { kubernetesEventsOf } from './kubernetes-events.ts';
@@ -10,7 +10,7 @@ import { statusOf } from './status.ts';
  * Reconciles once. `crashes` is the value that the agent of db-0 publishes, and `killedAt` is the second in
  * which its container was OOM-killed.
  */
-function reconcile(cluster: ClusterBuilder, crashes: string, killedAt?: number) {
+function report(cluster: ClusterBuilder, crashes: string, killedAt?: number) {
   const observed = cluster.observed();
   const pods = structuredClone(observed.pods);
   if (killedAt) {
@@ -30,6 +30,12 @@ function reconcile(cluster: ClusterBuilder, crashes: string, killedAt?: number) 
   const events = kubernetesEventsOf(facts, decision, status).filter(
     ({ reason }) => reason === 'MemberCrashed',
   );
+  return { status, events };
+}
+
+/** Reconciles once, and returns `status.crashes` as text and the number of MemberCrashed Events. */
+function reconcile(...args: Parameters<typeof report>) {
+  const { status, events } = report(...args);
   return [status.crashes?.map((one) => Object.values(one).join(' ')).join(), events.length];
 }
 
@@ -49,4 +55,14 @@ test('an OOM kill is counted as one crash, although both the container status an
   assert.deepEqual(reconcile(cluster, '', 5), [once, 1]);
   assert.deepEqual(reconcile(cluster, '1:10:Crashed', 5), [once, 0]);
   assert.deepEqual(reconcile(aCluster().online(), '1:10:Crashed', 5), [once, 1]);
+});
+
+test('the Event of an OOM kill names concurrent large commits as a cause, but only in a group', () => {
+  const noteOf = (cluster: ClusterBuilder, reason: string) =>
+    report(cluster, `1:10:${reason}`).events[0]?.note ?? assert.fail('there is no Event');
+  assert.match(noteOf(aCluster().online(), 'OOMKilled'), /OOMKilled: .*commit at the same time.*below twice/);
+  assert.doesNotMatch(noteOf(aCluster().online(), 'Crashed'), /commit/);
+  const standalone = aCluster({ size: 1 }).offline(0, undefined, { standalone: true });
+  standalone.status({ bootstrap: { member: 'db-0', executed: '', time: secondsAgo(60), standalone: true } });
+  assert.doesNotMatch(noteOf(standalone, 'OOMKilled'), /commit/);
 });

@@ -11,6 +11,10 @@ import type { MemberView } from '../facts/member-view.ts';
 import { isServer, outOfMemory } from '../facts/pod-trouble.ts';
 
 const KILLED_EXIT_CODE = 137;
+/** The advice after an OOM kill in a group. No setting of MySQL bounds the memory of concurrent commits. */
+const LARGE_COMMITS =
+  'Large transactions that commit at the same time can cause this:' +
+  ' keep their sum below twice group_replication_transaction_size_limit';
 
 /**
  * Returns the OOM kills of the member's server container. With cgroups v2 the kernel kills the whole
@@ -49,11 +53,16 @@ export function crashEvents(
   { observed: { mysql }, memberViews }: Facts,
   status: MysqlStatus,
 ): EventToRecord[] {
+  // The record is used instead of the members' reports, because a server that has crashed may not answer.
+  const isStandalone = status.bootstrap?.standalone;
   return (status.crashes ?? []).flatMap(({ name, count, lastTime, lastReason }) => {
     if (mysql.status?.crashes?.some((before) => before.name === name && before.count === count)) return [];
     const pod = memberViews.find((view) => view.name === name)?.pod;
-    const cause = lastReason === 'OOMKilled' && pod ? outOfMemory(pod) : 'Its log may tell why';
-    const note = `mysqld of ${name} crashed at ${lastTime} (${count} in all). ${cause}.`;
+    const causes =
+      lastReason === 'OOMKilled' && pod
+        ? [outOfMemory(pod), ...(isStandalone ? [] : [LARGE_COMMITS])]
+        : ['Its log may tell why'];
+    const note = `mysqld of ${name} crashed at ${lastTime} (${count} in all). ${causes.join('. ')}.`;
     return { regarding: mysql, type: 'Warning', reason: 'MemberCrashed', action: 'Reconcile', note };
   });
 }
