@@ -182,6 +182,7 @@ function withoutElection(mysql: JsonObject, { primary }: Context): JsonObject {
     status: {
       ...status,
       ...('primary' in status ? { primary: requested ? 'some member' : 'not the one of spec.primary' } : {}),
+      ...('lastPrimary' in status ? { lastPrimary: 'some member' } : {}),
       ...('bootstrap' in status ? { bootstrap: 'recorded' } : {}),
       ...('backup' in status ? { backup: presence(status.backup) } : {}),
       // Turn status.routing into a string, so that `mask` does not replace the member name in its message
