@@ -63,6 +63,6 @@ test('the Event of an OOM kill names concurrent large commits as a cause, but on
   assert.match(noteOf(aCluster().online(), 'OOMKilled'), /OOMKilled: .*commit at the same time.*below twice/);
   assert.doesNotMatch(noteOf(aCluster().online(), 'Crashed'), /commit/);
   const standalone = aCluster({ size: 1 }).offline(0, undefined, { standalone: true });
-  standalone.status({ bootstrap: { member: 'db-0', executed: '', time: secondsAgo(60), standalone: true } });
+  standalone.status({ bootstrap: { member: 'db-0', executed: '', at: secondsAgo(60), standalone: true } });
   assert.doesNotMatch(noteOf(standalone, 'OOMKilled'), /commit/);
 });
