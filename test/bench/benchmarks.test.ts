@@ -50,6 +50,14 @@ test("npm run bench:memory prints a member's memory at start, under writes, duri
     assert.ok(resident[phase] > 0, phase);
 });
 
+test("npm run bench:memory --only commits prints how much each of three members' memory grows while large transactions commit at once", {
+  skip: noMysqld || noCgroup,
+}, async () => {
+  const { result, growth } = JSON.parse(await lastLineOf('bench:memory', '--only commits --sessions 2'));
+  assert.deepEqual([result, growth.length], ['passed', 3]);
+  assert.ok(growth[0] > 0);
+});
+
 test("npm run bench:memory --only compression prints how much each of three members' memory grows during a transaction with binlog compression", {
   skip: noMysqld || noCgroup,
 }, async () => {

@@ -14,6 +14,7 @@ import { onNode } from '../e2e/support/tools.ts';
 import { type Spread, spreadOf } from '../support/spread.ts';
 import { type BackupCost, costOfBackup, residentIn } from './backup.ts';
 import { costOfChanges } from './changes.ts';
+import { playEndurance } from './endurance/run.ts';
 import { eventToFirstWrite } from './first-write.ts';
 import { costOfKill } from './kill.ts';
 import { containerMemory } from './kubelet-stats.ts';
@@ -70,6 +71,9 @@ into the namespace ${NAMESPACE} and leaves it there.
   --only pairs        only how long writes wait after two faults that overlap, under the workload: the named pairs, then --rounds drawn
                       ones; needs four nodes, --s3-image and CLUSTER_POWER
   --only failover     the same after one fault, --rounds times (5) each: ${FAILOVERS.join(', ')}
+  --only endurance    drawn pairs for --minutes, with spec.pooler, a source, backups and an undo: whether anything is lost, OOM-killed
+                      or grows; needs the same
+  --without-knative   install the operator without Knative, for the parts that have the workload
   --seed TEXT         from which they and the workload are drawn (1)
   --pair PAIR         only this pair, --rounds times (1); may be repeated
   --gb N              of data for that (2)
@@ -131,12 +135,13 @@ const PARTS = [
   'workload',
   ...WORKLOAD_PARTS,
   'soak',
+  'endurance',
 ];
 const ALIASES = new Map<string | undefined, string>([
   ['wake', 'sleep'],
   ['agent', 'rest'],
 ]);
-const PARTS_WITH_S3 = new Set<string | undefined>(['backup', 'pairs', 'failover', 'soak']);
+const PARTS_WITH_S3 = new Set<string | undefined>(['backup', 'pairs', 'failover', 'soak', 'endurance']);
 
 const OPTIONS = {
   kubeconfig: { type: 'string' },
@@ -154,6 +159,7 @@ const OPTIONS = {
   'mysql-image': { type: 'string', default: 'mysql:8.4' },
   's3-image': { type: 'string' },
   'pooler-image': { type: 'string' },
+  'without-knative': { type: 'boolean', default: false },
   json: { type: 'boolean', default: false },
 } as const;
 
@@ -171,7 +177,8 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
     throw new Misused(`--only ${values.only} needs an S3 server: say --s3-image`);
   if (values.pair && values.only !== 'pairs') throw new Misused('--pair needs --only pairs');
   const pairs = pairsOf(values, rounds);
-  if (pairs) await assertFitForPairs(String(values.only));
+  const hasFaults = pairs !== undefined || values.only === 'endurance';
+  if (hasFaults) await assertFitForPairs(String(values.only));
   const work = join(root, '.cache/cluster-suite');
   const image = values.image ?? buildImage(work);
   // Progress goes to standard error, because standard output carries only the result.
@@ -188,9 +195,14 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
     });
     return underWorkload(values, parts, { ...workload, isPooled: values.pooled, minutes, rounds, tell });
   }
-  if (pairs) {
+  if (hasFaults) {
     const [log, dumps] = [join(work, 'function.log'), join(work, 'pairs')];
     process.env.CLUSTER_SUITE = JSON.stringify({ image, mysqlImage, s3Image, log, dumps });
+    if (!pairs) {
+      const options = { ...workload, isPooled: true, minutes, rounds, tell };
+      const { summary, ...result } = await playEndurance(options);
+      return conclude(values, result, summary, result.failures);
+    }
     const played = await playPairs(pairs, workload, tell);
     return conclude(
       values,
@@ -249,8 +261,8 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   }
 }
 
-const baseFor = ({ only }: Values<typeof OPTIONS>) =>
-  only === 'without-knative' ? 'base-without-knative' : 'base';
+const baseFor = (values: Values<typeof OPTIONS>) =>
+  values['without-knative'] || values.only === 'without-knative' ? 'base-without-knative' : 'base';
 
 function defaultRounds({ only, pair }: Values<typeof OPTIONS>): string {
   if (pair) return '1';
@@ -280,7 +292,7 @@ function conclude(
   { json }: Values<typeof OPTIONS>,
   rounds: object,
   summary: string,
-  failures: string[],
+  failures: readonly string[],
 ): void {
   console.log(json ? JSON.stringify(rounds) : summary);
   if (failures.length > 0) throw new Error(failures.join('\n'));

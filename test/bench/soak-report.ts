@@ -32,7 +32,7 @@ export function sampleInWords({ containers }: Sample): string {
   return `MiB: ${programs.join(', ')}`;
 }
 
-export function soakTable({ rounds, memory, backups, violations }: Soak): string {
+export function memoryTable(memory: readonly Growth[]): string {
   const nameOf = ({ program, pod }: Growth) => `${program} ${pod}`;
   const nameChars = Math.max(0, ...memory.map((one) => nameOf(one).length));
   const line = (name: string, cells: readonly string[]) =>
@@ -47,6 +47,12 @@ export function soakTable({ rounds, memory, backups, violations }: Soak): string
     `Anonymous memory in MiB. After ${MIN_JUDGED_MINUTES} minutes of life, the ratio may be at most ${MAX_GROWTH_RATIO}.`,
     line('', HEADS),
     ...rows,
+  ].join('\n');
+}
+
+export function soakTable({ rounds, memory, backups, violations }: Soak): string {
+  return [
+    memoryTable(memory),
     '',
     `${backups.filter(({ isMade }) => isMade).length} of ${backups.length} scheduled backups`,
     worstOf(rounds),

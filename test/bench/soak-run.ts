@@ -54,7 +54,7 @@ async function soak(workload: Workload, options: Options): Promise<Soak> {
   const loadEnds = new AbortController();
   const [rounds, samples] = await Promise.all([
     playParts(workload, ['steady'], options).finally(() => loadEnds.abort()),
-    record(workload, loadEnds.signal, tell),
+    recordSamples(workload, loadEnds.signal, tell),
   ]);
   const span = { from, until: Date.now() };
   const backups = () => backupsDue(span, backupMinutesFor(minutes), observer.statuses);
@@ -71,7 +71,8 @@ async function soak(workload: Workload, options: Options): Promise<Soak> {
   return result;
 }
 
-async function record(
+/** Samples memory until `signal` aborts. It saves each sample, and prints one a minute. */
+export async function recordSamples(
   { at, observer }: Workload,
   signal: AbortSignal,
   tell: Options['tell'],

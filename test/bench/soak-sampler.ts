@@ -12,6 +12,7 @@ import {
 import { messageOf } from '../../src/util/error-message.ts';
 import { type E2eTest, e2eTestIn } from '../e2e/support/e2e.ts';
 import { NAMESPACE } from '../e2e/support/names.ts';
+import { endedByOom } from '../workload/oom-kills.ts';
 import type { Program, RunningContainer, Sample } from '../workload/soak-oracles.ts';
 import { containerMemory, type MemoryLookup } from './kubelet-stats.ts';
 
@@ -28,6 +29,8 @@ const PROGRAMS: Readonly<Record<string, Program>> = {
   [POOLER_CONTAINER]: 'pooler',
   function: 'reconciler',
   archive: 'archiver',
+  source: 'source',
+  watcher: 'watcher',
 };
 
 function containersOf({ metadata, status }: Pod, memoryOf: MemoryLookup): RunningContainer[] {
@@ -44,7 +47,11 @@ function containersOf({ metadata, status }: Pod, memoryOf: MemoryLookup): Runnin
 async function sampleOf(at: E2eTest): Promise<Sample> {
   const pods: Pod[] = [...(await at.list('pod')), ...(await e2eTestIn(NAMESPACE).list('pod'))];
   const memoryOf = await containerMemory();
-  return { at: Date.now(), containers: pods.flatMap((pod) => containersOf(pod, memoryOf)) };
+  return {
+    at: Date.now(),
+    containers: pods.flatMap((pod) => containersOf(pod, memoryOf)),
+    oomKilled: pods.flatMap(endedByOom),
+  };
 }
 
 /**

@@ -30,8 +30,8 @@ export interface PluginRun extends Promise<Outcome> {
 }
 
 /** Runs the kubectl plugin. If `input` is not given, its standard input stays open. */
-export function runPlugin(args: readonly string[], input?: string | Buffer): PluginRun {
-  const child = spawn(process.execPath, [MAIN, ...args], { timeout: 300_000 });
+export function runPlugin(args: readonly string[], input?: string | Buffer, timeout = 300_000): PluginRun {
+  const child = spawn(process.execPath, [MAIN, ...args], { timeout });
   child.stdin.on('error', () => undefined);
   if (input !== undefined) child.stdin.end(input);
   const outcome = Promise.all([once(child, 'close'), buffer(child.stdout), text(child.stderr)]).then(

@@ -16,9 +16,10 @@ export const MIN_JUDGED_MINUTES = 15;
 const MINUTE_MS = 60_000;
 
 const OURS = ['agent', 'pooler', 'reconciler', 'archiver'] as const;
-export type Program = (typeof OURS)[number] | 'mysqld';
+/** A sampled program. Not every run has a source or the watcher. */
+export type Program = (typeof OURS)[number] | 'source' | 'watcher' | 'mysqld';
 /** The programs that must run throughout. The reconciler and the archiver may scale to zero. */
-const PERMANENT: readonly Program[] = ['agent', 'pooler'];
+const PERMANENT: readonly Program[] = ['agent', 'pooler', 'watcher'];
 
 export interface RunningContainer {
   readonly program: Program;
@@ -32,6 +33,8 @@ export interface RunningContainer {
 export interface Sample {
   readonly at: number;
   readonly containers: readonly RunningContainer[];
+  /** The containers of any pod, including a Job's, that have ended by an OOM kill. */
+  readonly oomKilled?: readonly string[];
 }
 
 /**

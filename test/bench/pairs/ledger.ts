@@ -76,7 +76,7 @@ export async function openLedger(at: E2eTest) {
   const acknowledged = () => clients.rows.map(({ id }) => Number(id)).filter((id) => !givenUp.has(id));
   return {
     write: () => clients.write(),
-    count: () => acknowledged().length,
+    acknowledged,
     /**
      * Returns the times of the transfers acknowledged after `since`, in milliseconds since 1970 by the
      * client's clock.

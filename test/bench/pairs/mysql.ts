@@ -13,6 +13,12 @@ import { realMysql } from '../../e2e/support/samples.ts';
 import { specFor } from '../../workload/workload.ts';
 import { SIZE } from './pair.ts';
 
+/** Further fields of the Mysql's spec. Its users and backup settings are added to the benchmark's own. */
+export interface MoreSpec {
+  readonly users?: readonly object[];
+  readonly backup?: object;
+}
+
 /**
  * Creates the fault benchmark's Mysql, with its members and Jobs on `nodes`, where the faults happen. Those
  * nodes are cordoned to keep the operator and the object store off them, so the Mysql's pods tolerate the
@@ -23,6 +29,7 @@ export async function createMysql(
   store: object,
   nodes: readonly string[],
   memory: string,
+  more: MoreSpec,
 ): Promise<void> {
   const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values: nodes }];
   const podTemplate = {
@@ -37,9 +44,10 @@ export async function createMysql(
   const shop = specFor(memory);
   const [databases, users] = [
     [...APP.databases, ...shop.databases],
-    [...APP.users, ...shop.users],
+    [...APP.users, ...shop.users, ...(more.users ?? [])],
   ];
-  await at.apply(realMysql('m', { ...shop, databases, users, size: SIZE, backup: { store }, podTemplate }));
+  const backup = { ...more.backup, store };
+  await at.apply(realMysql('m', { ...shop, ...more, databases, users, size: SIZE, backup, podTemplate }));
   await at.until('m', 'Healthy', 600);
   await routesItself(at, 'm');
 }

@@ -23,7 +23,7 @@ import { figuresOf } from '../../workload/history.ts';
 import { JOBS_BESIDE_FAULTS } from '../../workload/rounds.ts';
 import type { Workload, WorkloadOptions } from '../../workload/workload.ts';
 import { type Ledger, openLedger } from './ledger.ts';
-import { createMysql, reset } from './mysql.ts';
+import { createMysql, type MoreSpec, reset } from './mysql.ts';
 import { formatPair, type Pair, SIZE } from './pair.ts';
 import { playRound, type Round } from './round.ts';
 
@@ -56,11 +56,19 @@ export async function assertFitForPairs(part: string): Promise<void> {
  * Injects each pair of faults in turn, and measures the recovery. Throws if the Mysql does not recover, or if
  * the test application's transfers or balances are wrong.
  */
-export async function playPairs(
-  pairs: readonly Pair[],
+export const playPairs = (pairs: readonly Pair[], options: WorkloadOptions, tell: Tell): Promise<Round[]> =>
+  withLedger(options, {}, tell, (workload, ledger) => playRounds(workload, ledger, pairs, tell));
+
+/**
+ * Calls `work` while the workload and the ledger run on a new Mysql, whose spec also has `more`. Afterwards,
+ * throws unless a restore has every acknowledged write.
+ */
+export async function withLedger<Value>(
   { seed, memory, tables }: WorkloadOptions,
+  more: MoreSpec,
   tell: Tell,
-): Promise<Round[]> {
+  work: (workload: Workload, ledger: Ledger) => Promise<Value>,
+): Promise<Value> {
   const home = await firstNode();
   await using _cordons = await onlyOn([home]);
   // Move the operator's pods to the first node, because losing them with a member's node would be a third
@@ -76,26 +84,26 @@ export async function playPairs(
   rmSync(suite().dumps, { recursive: true, force: true });
   return await inLoggedNamespace(tell, async (at, cleanup) => {
     const store = await s3In(at);
-    await createMysql(at, store, await memberNodes(), memory);
+    await createMysql(at, store, await memberNodes(), memory, more);
     const workload = cleanup.use(await clusterWorkload(at, seed));
     tell(await workload.start(tables));
     const ledger = cleanup.use(await openLedger(at));
     await pollCluster('the first backup is made', 300, () => lastBackupOf(at));
     await workload.application.call('startJobs', JOBS_BESIDE_FAULTS);
-    const rounds = await playRounds(workload, ledger, pairs, tell);
+    const result = await work(workload, ledger);
     await workload.application.call('stopJobs');
     await workload.application[Symbol.asyncDispose]();
     await checkRestore(at, ledger, store);
     assert.deepEqual([...(await workload.newOomKills()), ...(await workload.lostRows(['restored-0']))], []);
-    tell(`${ledger.count()} acknowledged transfers are on every member and in the restore`);
-    return rounds;
+    tell(`${ledger.acknowledged().length} acknowledged transfers are on every member and in the restore`);
+    return result;
   });
 }
 
-async function playRounds(
+export async function playRounds(
   workload: Workload,
   ledger: Ledger,
-  pairs: readonly Pair[],
+  pairs: Iterable<Pair> | AsyncIterable<Pair>,
   tell: Tell,
 ): Promise<Round[]> {
   const { at } = workload;
@@ -103,8 +111,8 @@ async function playRounds(
   const note = (text: string) => appendFileSync(timeline, `${new Date().toISOString()} ${text}\n`);
   tell(`each fault and state goes to ${timeline}`);
   const rounds: Round[] = [];
-  for (const [index, pair] of pairs.entries()) {
-    const name = `round ${index + 1}`;
+  for await (const pair of pairs) {
+    const name = `round ${rounds.length + 1}`;
     await reset(at);
     note(`=== ${name}: ${formatPair(pair)}`);
     tell(`${name}: ${formatPair(pair)}`);

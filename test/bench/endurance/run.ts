@@ -1,0 +1,85 @@
+/**
+ * The endurance test on a real cluster: the workload runs through the pooler, with a source, scheduled backups
+ * and one undo, while pairs of faults follow each other. Nothing may be lost, OOM-killed or grow.
+ */
+import { podsOf } from '../../e2e/support/members.ts';
+import { firstNode } from '../../e2e/support/nodes.ts';
+import { growthIn, noGrowth, noRestart, type Program, type Sample } from '../../workload/soak-oracles.ts';
+import { drawPairs, goneIn, type Pair, SIZE } from '../pairs/pair.ts';
+import type { Round } from '../pairs/round.ts';
+import { playRounds, summaryOf, withLedger } from '../pairs/run.ts';
+import { memoryTable } from '../soak-report.ts';
+import { recordSamples } from '../soak-run.ts';
+import type { Options } from '../workload.ts';
+import { FOR_SOURCES, streamTransfers } from './events.ts';
+import { checkPrices, createPrices, undoMistake } from './mistake.ts';
+
+/** Returns the Mysql's further spec. The poolers stay on `home`, where no fault ends them. */
+const specWith = (home: string) => ({
+  ...FOR_SOURCES,
+  pooler: { podTemplate: { affinity: {}, nodeSelector: { 'kubernetes.io/hostname': home } } },
+  backup: { schedule: '*/15 * * * *' },
+});
+/** The programs on the members' nodes, which the faults end or replace. */
+const DISTURBED: readonly Program[] = ['agent', 'source'];
+
+export interface Endurance {
+  readonly rounds: readonly Round[];
+  readonly summary: string;
+  readonly failures: readonly string[];
+}
+
+export async function playEndurance(options: Options): Promise<Endurance> {
+  const { seed, minutes, tell } = options;
+  return withLedger(options, specWith(await firstNode()), tell, async (workload, ledger) => {
+    const { at } = workload;
+    using events = await streamTransfers(at, ledger);
+    await createPrices(at);
+    const began = Date.now();
+    const share = () => (Date.now() - began) / (minutes * 60_000);
+    // Pairs that destroy two volumes are left out, because their accepted loss may cost rows. No round takes
+    // less than 10 s, so these last for the whole run.
+    const pairs = drawPairs(seed, minutes * 6).filter((pair) => goneIn(pair).length < 2);
+    async function* schedule(): AsyncGenerator<Pair> {
+      while (share() < 0.5 && pairs.length > 0) yield* pairs.splice(0, 1);
+      tell(`the undo took ${(await undoMistake(at)).toFixed()} s`);
+      do yield* pairs.splice(0, 1);
+      while (share() < 1 && pairs.length > 0);
+    }
+    const ended = new AbortController();
+    const [rounds, samples] = await Promise.all([
+      playRounds(workload, ledger, schedule(), tell).finally(() => ended.abort()),
+      recordSamples(workload, ended.signal, tell),
+    ]);
+    await checkPrices(at, podsOf('m', SIZE));
+    const { acknowledged, repeated } = await events.check();
+    const memory = growthIn(byPod(samples));
+    const summary = [
+      summaryOf(rounds),
+      memoryTable(memory),
+      `${acknowledged} acknowledged transfers have their event, and ${repeated} events came again`,
+    ];
+    const failures = [
+      ...rounds.flatMap((round) => round.failures),
+      ...noGrowth(memory),
+      ...noRestart(undisturbed(samples)),
+      ...new Set(samples.flatMap(({ oomKilled = [] }) => oomKilled.map((name) => `${name} was OOM-killed`))),
+    ];
+    return { rounds, summary: summary.join('\n\n'), failures };
+  });
+}
+
+/** Treats a disturbed pod's containers as one, because each may live too short for its growth to be judged. */
+const byPod = (samples: readonly Sample[]): Sample[] =>
+  samples.map((sample) => ({
+    ...sample,
+    containers: sample.containers.map((one) =>
+      DISTURBED.includes(one.program) ? { ...one, id: one.pod } : one,
+    ),
+  }));
+
+const undisturbed = (samples: readonly Sample[]): Sample[] =>
+  samples.map((sample) => ({
+    ...sample,
+    containers: sample.containers.filter(({ program }) => !DISTURBED.includes(program)),
+  }));
