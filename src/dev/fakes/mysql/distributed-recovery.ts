@@ -68,12 +68,14 @@ export class DistributedRecovery {
     if (this.#isBusy(donor)) return views.fail(server, DONOR_IS_BUSY);
     this.#recipients.set(donor, { server, life: server.life });
     server.cloning = true;
+    const { starts } = donor;
     server.volume.halfCloned = true;
     server.volume.executed = EMPTY;
     changed(server);
     server.whileItLives(time, times.clone, () => {
       views.depart(server);
-      if (donor.process !== 'running' || donor.hangs || donor.partitioned !== server.partitioned)
+      const hasRunThroughout = donor.process === 'running' && donor.starts === starts;
+      if (!hasRunThroughout || donor.hangs || donor.partitioned !== server.partitioned)
         return views.fail(server, 'the donor went away during the clone');
       server.volume.executed = donor.transactions;
       server.volume.received = donor.transactions;

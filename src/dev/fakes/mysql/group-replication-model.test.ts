@@ -238,6 +238,14 @@ describe('a clone', () => {
     assert.match(server(1).trouble, /donor went away/);
   });
 
+  test('a simulated clone fails when its donor is killed, even if the donor runs again before its end', () => {
+    const { model, server, reconcile } = aCloner();
+    model.kill(server(0));
+    reconcile(model.times.clone);
+    assert.equal(server(0).process, 'running');
+    assert.match(server(1).trouble, /donor went away/);
+  });
+
   test('a simulated clone that a restart interrupts leaves the joiner without data', () => {
     const { model, server, reconcile } = aCloner();
     model.kill(server(1));
