@@ -13,7 +13,7 @@ use_glibc_allocator() { ln -sf libm.so.6 "$libraries/libtcmalloc.so.4"; }
 
 # Writes each missing launcher. The programs need a newer libc than the system has, so they start through their own loader.
 write_launchers() {
-  for program in "$folder"/root/usr/{sbin/mysqld,bin/mysql,bin/mysqlbinlog,bin/mysql_tzinfo_to_sql}; do
+  for program in "$folder"/root/usr/{sbin/mysqld,bin/mysql,bin/mysqlbinlog,bin/mysqldump,bin/mysql_tzinfo_to_sql}; do
     [ ! -e "$folder/${program##*/}" ] || continue
     printf '#!/bin/sh\nexec %q --library-path %q %q "$@"\n' "$libraries"/ld-linux-*.so.? "$libraries" "$program" |
       install /dev/stdin "$folder/${program##*/}"
