@@ -4,8 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { mkdtempDisposableSync, readdirSync, readFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { currentReadyCondition } from '../../src/api/database.ts';
 import { Misused, runScriptCli, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
@@ -111,8 +110,9 @@ async function main(values: Values<typeof OPTIONS>): Promise<number> {
   if (noMysqld) throw new Misused(noMysqld);
   await using earlier = await Platform.create(checkOut(values.before));
   // Two operators run in this process, and each names its temporary folder after the process id. Give the
-  // second a different TMPDIR, so that the folders do not collide.
-  using folder = mkdtempDisposableSync(join(tmpdir(), 'bench-accounts-'));
+  // second a different TMPDIR, so that the folders do not collide. Its path is short, because the operator
+  // ignores one that leaves no room for the names of sockets.
+  using folder = mkdtempDisposableSync('/tmp/bench-');
   process.env.TMPDIR = folder.path;
   await using current = await Platform.create(ROOT);
   console.error(`creating ${databases} MysqlDatabases and ${users} users on each`);

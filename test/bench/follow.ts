@@ -131,8 +131,10 @@ function peaksUnder(pid: number | undefined): (readonly [string, number])[] {
     const status = readFileSync(join('/proc', `${pid}`, 'status'), 'utf8');
     const children = readFileSync(join('/proc', `${pid}`, 'task', `${pid}`, 'children'), 'utf8');
     const [, name = '', kib = 0] = /^Name:\s+(\S+).*VmHWM:\s+(\d+)/s.exec(status) ?? [];
+    // A server that starts through its own dynamic loader, as MySQL 9.7 does here, has the loader's name.
+    const isServer = readFileSync(join('/proc', `${pid}`, 'cmdline'), 'utf8').includes('/mysqld\0');
     return [
-      [name, Number(kib) / 1_024],
+      [isServer ? 'mysqld' : name, Number(kib) / 1_024],
       ...children.split(' ').filter(Boolean).map(Number).flatMap(peaksUnder),
     ];
   } catch {
