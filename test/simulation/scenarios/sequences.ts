@@ -4,8 +4,8 @@
  * scratch. The same must hold after returning to the first spec.
  */
 import fc from 'fast-check';
-import { agentName } from '../../../src/api/object-names-labels-and-ports.ts';
-import type { JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';
+import { agentName, configMapName } from '../../../src/api/object-names-labels-and-ports.ts';
+import { at, type JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { differences, type EndState, endState } from './mask.ts';
 import { DB } from './workloads.ts';
 import { World } from './world.ts';
@@ -79,10 +79,24 @@ export async function incremental(
 async function compared(world: World, spec: JsonObject, when: string): Promise<string[]> {
   world.resync();
   const rested = await world.run(END);
+  const expected = await fromScratch(spec);
   return [
     ...(rested ? [] : ['not at rest']),
-    ...differences(await fromScratch(spec), withoutSpare(endState(world), spec)),
+    ...differences(hasBeenGroup(world) ? asGroup(expected) : expected, withoutSpare(endState(world), spec)),
   ].map((fault) => `${when}: ${fault}`);
+}
+
+/** True if the Mysql has had a spec of several members, and its status no longer records it as standalone. */
+const hasBeenGroup = (world: World): boolean =>
+  world.past.changes.some(
+    ({ stored }) => stored.object.kind === 'Mysql' && Number(at(stored.object, 'spec', 'size')) > 1,
+  ) && !at(world.mysqls()[0], 'status', 'bootstrap', 'standalone');
+
+/** Removes the standalone flag from an end state, because a group that shrinks to one member stays a group. */
+function asGroup(state: EndState): EndState {
+  const key = `ConfigMap ${DB.namespace}/${configMapName(DB.name)}`;
+  const { standalone: _, ...data } = at(state[key], 'data') as JsonObject;
+  return { ...state, [key]: { ...(state[key] as JsonObject), data } };
 }
 
 const scratch = new Map<string, Promise<EndState>>();
