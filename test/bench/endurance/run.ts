@@ -4,7 +4,14 @@
  */
 import { podsOf } from '../../e2e/support/members.ts';
 import { firstNode } from '../../e2e/support/nodes.ts';
-import { growthIn, noGrowth, noRestart, type Program, type Sample } from '../../workload/soak-oracles.ts';
+import {
+  growthIn,
+  noGrowth,
+  noRestart,
+  type Program,
+  type RunningContainer,
+  type Sample,
+} from '../../workload/soak-oracles.ts';
 import { drawPairs, goneIn, type Pair, SIZE } from '../pairs/pair.ts';
 import type { Round } from '../pairs/round.ts';
 import { playRounds, summaryOf, withLedger } from '../pairs/run.ts';
@@ -53,7 +60,9 @@ export async function playEndurance(options: Options): Promise<Endurance> {
     ]);
     await checkPrices(at, podsOf('m', SIZE));
     const { acknowledged, repeated } = await events.check();
-    const memory = growthIn(byPod(samples));
+    const memory = growthIn(
+      samples.map((sample) => ({ ...sample, containers: sample.containers.map(joined) })),
+    );
     const summary = [
       summaryOf(rounds),
       memoryTable(memory),
@@ -69,14 +78,14 @@ export async function playEndurance(options: Options): Promise<Endurance> {
   });
 }
 
-/** Treats a disturbed pod's containers as one, because each may live too short for its growth to be judged. */
-const byPod = (samples: readonly Sample[]): Sample[] =>
-  samples.map((sample) => ({
-    ...sample,
-    containers: sample.containers.map((one) =>
-      DISTURBED.includes(one.program) ? { ...one, id: one.pod } : one,
-    ),
-  }));
+/**
+ * Treats all agents of one member as one container, and so all containers of the source. Each alone may live
+ * too short for its growth to be judged.
+ */
+function joined(one: RunningContainer): RunningContainer {
+  if (one.program === 'source') return { ...one, id: 'source' };
+  return one.program === 'agent' ? { ...one, id: one.pod } : one;
+}
 
 const undisturbed = (samples: readonly Sample[]): Sample[] =>
   samples.map((sample) => ({
