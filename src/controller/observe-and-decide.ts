@@ -55,10 +55,12 @@ export function updateCache(
 /**
  * True if the decision may be based on cached objects: it at most moves role labels and lets members join,
  * and the StatefulSet controller has caught up. Any other action needs objects that were read in this
- * reconcile.
+ * reconcile. So does a call of the archiver: its answer is on the CronJob, and with a cached one the
+ * reconciler and the archiver would call each other until the entry expires.
  */
 const mayUseCache = ({ facts, decision }: Decided): boolean =>
   !facts.awaitsController &&
+  !decision.callsArchiver &&
   decision.actions.every((action) => action.do === 'relabel' || action.do === 'join');
 
 /**

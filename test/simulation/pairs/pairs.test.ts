@@ -14,12 +14,13 @@ import { Run } from './run.ts';
 import { pairs, play, scenarioOf } from './scenarios.ts';
 import { HOUR, MINUTE, mysqlIn } from './site.ts';
 
-/** Regression scenarios: each of these exposed a bug that lost writes or hid their loss. */
+/** Regression scenarios: each of these exposed a bug that lost writes, hid their loss, or looped. */
 const KNOWN = [
   'pair/after/read-only,loss:own-group',
   'pair/around/archive:archiver-away,hibernation',
   'pair/after/no-archive,sleep:long',
   'pair/after/standalone,growth:no-group',
+  'pair/together/growth,restore',
 ];
 const KILLED_AGENT = 'pair/after/standalone,promotion:agent-killed';
 const DRAWN = 1;

@@ -106,6 +106,8 @@ const WARM_UP = 15_000;
  * stuck in a loop without advancing its clock.
  */
 const MOST_STEPS = 100_000;
+/** The most of those iterations in a row that leave the clock where it is, so that a loop is found early. */
+const MOST_STEPS_AT_ONCE = 3_000;
 
 const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
@@ -370,7 +372,9 @@ export class World {
    */
   async run(most: number, check?: () => Promise<void>): Promise<boolean> {
     const end = this.time.now + most;
-    for (let steps = 0; steps < MOST_STEPS; steps += 1) {
+    let moved = { to: this.time.now, inStep: 0 };
+    for (let steps = 0; steps < MOST_STEPS && steps - moved.inStep < MOST_STEPS_AT_ONCE; steps += 1) {
+      if (this.time.now !== moved.to) moved = { to: this.time.now, inStep: steps };
       await this.#drain();
       if ((await this.#finishUpload()) || (await this.cluster.jobs.rested()) || this.#releaseOne()) continue;
       await check?.();
