@@ -106,8 +106,8 @@ const WARM_UP = 15_000;
  * stuck in a loop without advancing its clock.
  */
 const MOST_STEPS = 100_000;
-/** The most of those iterations in a row that leave the clock where it is, so that a loop is found early. */
-const MOST_STEPS_AT_ONCE = 3_000;
+/** The most events at one instant. More mean that two programs call each other endlessly. */
+const MOST_EVENTS_AT_ONCE = 1_000;
 
 const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
@@ -160,6 +160,8 @@ export class World {
    * turn of the event loop, nothing is left to run at the current simulated time.
    */
   #stirred = 0;
+  /** The number of events that were posted at the time of the last one. */
+  #instant = { now: 0, events: 0 };
   readonly #held: (() => void)[] = [];
 
   constructor(options: WorldOptions = {}) {
@@ -372,9 +374,7 @@ export class World {
    */
   async run(most: number, check?: () => Promise<void>): Promise<boolean> {
     const end = this.time.now + most;
-    let moved = { to: this.time.now, inStep: 0 };
-    for (let steps = 0; steps < MOST_STEPS && steps - moved.inStep < MOST_STEPS_AT_ONCE; steps += 1) {
-      if (this.time.now !== moved.to) moved = { to: this.time.now, inStep: steps };
+    for (let steps = 0; steps < MOST_STEPS; steps += 1) {
       await this.#drain();
       if ((await this.#finishUpload()) || (await this.cluster.jobs.rested()) || this.#releaseOne()) continue;
       await check?.();
@@ -482,6 +482,13 @@ export class World {
 
   async #post(sent: Sent): Promise<number> {
     this.#stirred += 1;
+    const { now } = this.time;
+    this.#instant = { now, events: this.#instant.now === now ? this.#instant.events + 1 : 1 };
+    if (this.#instant.events > MOST_EVENTS_AT_ONCE) {
+      // The event is dropped, because the loop would otherwise never let the simulation's checks run.
+      this.violations.push(`events cause each other without end: ${labelOf(sent)}`);
+      return 204;
+    }
     const deliver = async () => {
       const begun = this.time.now;
       const status = await this.deliver(sent);
