@@ -31,7 +31,8 @@ export class Migration {
   #rows = 0;
   #isPromoted = false;
   #isLossAccepted = false;
-  #reportedRightAt = 0;
+  /** The time of the first step at which the status was wrongly Following, or undefined while it is right. */
+  #wrongSince: number | undefined;
 
   /** Returns the run's Migration, creating it on first use, so that both features of a scenario share it. */
   static of(run: Run): Migration {
@@ -121,9 +122,9 @@ export class Migration {
     const channel = primary && world.cluster.model.channels.of(primary);
     const isRight =
       conditionIn(world, 'Ready')?.reason !== 'Following' || (channel?.isReceiving && channel.isApplying);
-    if (isRight) this.#reportedRightAt = world.time.now;
-    return world.time.now - this.#reportedRightAt > LONGEST_UNREPORTED
-      ? `no channel has run since ${clockTime(this.#reportedRightAt)}, but ${statusInWords(world, 'Ready')}`
+    this.#wrongSince = isRight ? undefined : (this.#wrongSince ?? world.time.now);
+    return this.#wrongSince !== undefined && world.time.now - this.#wrongSince > LONGEST_UNREPORTED
+      ? `no channel has run since ${clockTime(this.#wrongSince)}, but ${statusInWords(world, 'Ready')}`
       : undefined;
   }
 }

@@ -39,7 +39,8 @@ export class Oracles {
    * parses a cron schedule, which is slow.
    */
   #deadlines = new WeakMap<Write, number>();
-  #excusedAt = 0;
+  /** The time since which the Mysql is expected to serve, or undefined while it is not. */
+  #expectedSince: number | undefined;
 
   constructor(world: World, client: Client) {
     this.#world = world;
@@ -89,8 +90,8 @@ export class Oracles {
   #unavailable(shouldServe: boolean): string | undefined {
     const { now } = this.#world.time;
     const { failingSince, isIdle } = this.#client;
-    if (!shouldServe || isIdle) this.#excusedAt = now;
-    const since = Math.max(failingSince ?? now, this.#excusedAt);
+    this.#expectedSince = shouldServe && !isIdle ? (this.#expectedSince ?? now) : undefined;
+    const since = Math.max(failingSince ?? now, this.#expectedSince ?? now);
     return now - since > LONGEST_OUTAGE
       ? `no client was served since ${clockTime(since)}, and ${statusInWords(this.#world, 'Ready')}`
       : undefined;

@@ -163,7 +163,12 @@ export class Run {
     this.#callOffVisit();
     this.client.visit();
     const pause = Math.min(Math.max((time.now - this.#actedAt) / 2, 2 * SECOND), 10 * MINUTE);
-    this.#callOffVisit = time.after(Math.round(pause), () => this.#visit());
+    this.#callOffVisit = time.after(Math.round(pause), () => {
+      // The simulated servers and doorbells must reach the present time first. Otherwise a doorbell would
+      // count its timeout from the previous event, which can be minutes ago.
+      this.world.cluster.settle();
+      this.#visit();
+    });
   }
 
   #every(period: number, work: () => void): void {
