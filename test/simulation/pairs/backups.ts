@@ -112,7 +112,7 @@ export const restore: Feature = {
   name: 'restore',
   shows: 'Restoring',
   // The restored Mysql has no spec.follow, so do not expect the Ready reasons of a follower.
-  hides: ['Following', 'Promoting'],
+  hides: ['Following', 'Promoting', 'FollowBroken'],
   // Without a fault, the simulated user hibernates the Mysql before deleting and restoring it, as
   // docs/user/restore.md#restore-under-the-original-name describes.
   plain: () => ({ begin: (run) => replaceByRestore(run, true) }),

@@ -48,8 +48,8 @@ const losing =
     }
 
     /**
-     * Acts as the user: sets accept-data-loss or rebuild when the status suggests it, but only for members
-     * that were really lost.
+     * Acts as the user: sets accept-data-loss or rebuild, or deletes a volume, when the status suggests it, but
+     * only for members that were really lost.
      */
     function answer(run: Run): void {
       const names = offered(run, ANNOTATION.acceptDataLoss);
@@ -62,6 +62,18 @@ const losing =
       }
       const [errant = ''] = offered(run, ANNOTATION.rebuild);
       if (declaredLost.has(errant)) run.annotate(ANNOTATION.rebuild, errant);
+      replaceVolume(run);
+    }
+
+    /** Follows the advice for a lost member that cannot clone, because it runs another version than the group. */
+    function replaceVolume(run: Run): void {
+      const { message = '' } = conditionIn(run.world, 'Ready') ?? {};
+      const [, claim = '', pod = ''] =
+        /delete the volume claim (\S+) and the pod ([\w-]+)/.exec(message) ?? [];
+      if (!declaredLost.delete(pod)) return;
+      run.act(`${claim} and ${pod} are deleted`);
+      run.world.delete('v1', 'PersistentVolumeClaim', { ...DB, name: claim });
+      run.world.delete('v1', 'Pod', { ...DB, name: pod });
     }
 
     async function loseOthers(run: Run): Promise<void> {
