@@ -78,7 +78,7 @@ const promotion: Feature = {
   ...AS_FOLLOWER,
   name: 'promotion',
   shows: 'Promoting',
-  hides: [...AS_FOLLOWER.hides, 'Following'],
+  hides: [...AS_FOLLOWER.hides, 'Following', 'FollowBroken'],
   plain: promoting,
   troubles: {
     'agent-killed': () => ({
