@@ -14,7 +14,7 @@ import { onNode } from '../e2e/support/tools.ts';
 import { type Spread, spreadOf } from '../support/spread.ts';
 import { type BackupCost, costOfBackup, residentIn } from './backup.ts';
 import { costOfChanges } from './changes.ts';
-import { playEndurance } from './endurance/run.ts';
+import { playEndurance } from './endurance.ts';
 import { eventToFirstWrite } from './first-write.ts';
 import { costOfKill } from './kill.ts';
 import { containerMemory } from './kubelet-stats.ts';

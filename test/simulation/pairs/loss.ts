@@ -48,8 +48,8 @@ const losing =
     }
 
     /**
-     * Acts as the user: sets accept-data-loss or rebuild, or deletes a volume, when the status suggests it, but
-     * only for members that were really lost.
+     * Acts as the user: sets accept-data-loss or rebuild, or deletes a volume, when the status suggests it,
+     * but only for members that were really lost.
      */
     function answer(run: Run): void {
       const names = offered(run, ANNOTATION.acceptDataLoss);
@@ -65,7 +65,9 @@ const losing =
       replaceVolume(run);
     }
 
-    /** Follows the advice for a lost member that cannot clone, because it runs another version than the group. */
+    /**
+     * Follows the advice for a lost member that cannot clone, because it runs another version than the group.
+     */
     function replaceVolume(run: Run): void {
       const { message = '' } = conditionIn(run.world, 'Ready') ?? {};
       const [, claim = '', pod = ''] =

@@ -92,7 +92,9 @@ const hasBeenGroup = (world: World): boolean =>
     ({ stored }) => stored.object.kind === 'Mysql' && Number(at(stored.object, 'spec', 'size')) > 1,
   ) && !at(world.mysqls()[0], 'status', 'bootstrap', 'standalone');
 
-/** Removes the standalone flag from an end state, because a group that shrinks to one member stays a group. */
+/**
+ * Removes the standalone flag from an end state, because a group that shrinks to one member stays a group.
+ */
 function asGroup(state: EndState): EndState {
   const key = `ConfigMap ${DB.namespace}/${configMapName(DB.name)}`;
   const { standalone: _, ...data } = at(state[key], 'data') as JsonObject;

@@ -1,9 +1,9 @@
 /**
- * The endurance test on a real cluster: the workload runs through the pooler, with a source, scheduled backups
- * and one undo, while pairs of faults follow each other. Nothing may be lost, OOM-killed or grow.
+ * The endurance test on a real cluster: the workload runs through the pooler, with a source, scheduled
+ * backups and one undo, while pairs of faults follow each other. Nothing may be lost, OOM-killed or grow.
  */
-import { podsOf } from '../../e2e/support/members.ts';
-import { firstNode } from '../../e2e/support/nodes.ts';
+import { podsOf } from '../e2e/support/members.ts';
+import { firstNode } from '../e2e/support/nodes.ts';
 import {
   growthIn,
   noGrowth,
@@ -11,15 +11,15 @@ import {
   type Program,
   type RunningContainer,
   type Sample,
-} from '../../workload/soak-oracles.ts';
-import { drawPairs, goneIn, type Pair, SIZE } from '../pairs/pair.ts';
-import type { Round } from '../pairs/round.ts';
-import { playRounds, summaryOf, withLedger } from '../pairs/run.ts';
-import { memoryTable } from '../soak-report.ts';
-import { recordSamples } from '../soak-run.ts';
-import type { Options } from '../workload.ts';
-import { FOR_SOURCES, streamTransfers } from './events.ts';
-import { checkPrices, createPrices, undoMistake } from './mistake.ts';
+} from '../workload/soak-oracles.ts';
+import { FOR_SOURCES, streamTransfers } from './endurance-events.ts';
+import { checkPrices, createPrices, undoMistake } from './endurance-mistake.ts';
+import { drawPairs, goneIn, type Pair, SIZE } from './pairs/pair.ts';
+import type { Round } from './pairs/round.ts';
+import { playRounds, summaryOf, withLedger } from './pairs/run.ts';
+import { memoryTable } from './soak-report.ts';
+import { recordSamples } from './soak-run.ts';
+import type { Options } from './workload.ts';
 
 /** Returns the Mysql's further spec. The poolers stay on `home`, where no fault ends them. */
 const specWith = (home: string) => ({

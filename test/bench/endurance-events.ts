@@ -1,9 +1,9 @@
 /** Sends the ledger's transfers through a MysqlSource, and checks that each acknowledged one arrives. */
 import { join } from 'node:path';
-import { clientPod } from '../../e2e/support/client-pod.ts';
-import type { E2eTest } from '../../e2e/support/e2e.ts';
-import { kubectlLines, pollCluster } from '../../e2e/support/kubectl.ts';
-import type { Ledger } from '../pairs/ledger.ts';
+import { clientPod } from '../e2e/support/client-pod.ts';
+import type { E2eTest } from '../e2e/support/e2e.ts';
+import { kubectlLines, pollCluster } from '../e2e/support/kubectl.ts';
+import type { Ledger } from './pairs/ledger.ts';
 
 /** What a Mysql needs in its spec to have a source. */
 export const FOR_SOURCES = {
@@ -16,7 +16,7 @@ const CATCH_UP_SECONDS = 300;
 
 export async function streamTransfers(at: E2eTest, ledger: Ledger) {
   const received: number[] = [];
-  const run = await clientPod(at, join(import.meta.dirname, 'sink.ts'), { name: 'sink' });
+  const run = await clientPod(at, join(import.meta.dirname, 'endurance-sink.ts'), { name: 'sink' });
   const { stop } = kubectlLines(['-n', at.namespace, ...run], (line) => received.push(Number(line)));
   const { podIP } = (await at.get('pod', 'sink')).status;
   await at.apply({

@@ -1,9 +1,9 @@
 /** Makes a mistake in a table of the Mysql `m`, and repairs it with `kubectl mysql history` and `undo`. */
 import assert from 'node:assert/strict';
-import type { E2eTest } from '../../e2e/support/e2e.ts';
-import { pollCluster } from '../../e2e/support/kubectl.ts';
-import { local, primaryOf } from '../../e2e/support/members.ts';
-import { exits, runPlugin } from '../../support/plugin.ts';
+import type { E2eTest } from '../e2e/support/e2e.ts';
+import { pollCluster } from '../e2e/support/kubectl.ts';
+import { local, primaryOf } from '../e2e/support/members.ts';
+import { exits, runPlugin } from '../support/plugin.ts';
 
 const ROWS = 1_000;
 /** The timeout of the undo. It restores the whole database, beside the workload. */
