@@ -119,7 +119,7 @@ describe('components', { skip: noBefore || without('classic_hashing', '9.6.0') |
 
   test("a restore into 9.7 fails with advice if a generated column uses MD5() or SHA1(), whether or not MySQL's upgrade notices it", async () => {
     for (const [dropped, expected] of [
-      ['indexed, checked, filled', /`app`\.`computed`.*name: "h"/],
+      ['indexed, checked, filled', /app\/computed\.frm.*FUNCTION mysql\.sha does not exist/],
       ['computed', /column 'h' contains a disallowed function: md5/],
     ] as const) {
       await pod.sql('USE app', `DROP TABLE ${dropped}`);

@@ -143,12 +143,14 @@ stop_private() {
 # broken [MESSAGE [TEXT]]: Gives up with MESSAGE and the first error in the server's log that contains TEXT.
 # If there is none, it uses the last line that is not a log entry, such as the output of a failed script.
 broken() {
-  local line error='' words=''
+  local line error='' words='' cause=''
   while IFS= read -r line; do
     lines "$line" >&2
     case $line in
       *'[ERROR]'*"${2:-}"*) error=${error:-${line#*'[ERROR] '}} ;;
       *MY-014079*) error=${line#*'[Server] '} ;; # This warning shows a definition that stops an upgrade.
+      # With glibc's allocator, mysqld aborts before that warning. This earlier one names the function.
+      *MY-015652*': FUNCTION '*) cause=" (${line##*: })" ;;
       *' ['*) ;;
       *) words=$line ;;
     esac
@@ -158,5 +160,5 @@ broken() {
   error=${error%%' on query. Default database: '*}
   [[ $error != *"Duplicate entry '"*"' for key "* ]] || error="${error%%"Duplicate entry '"*}Duplicate entry for key ${error##*"' for key "}"
   [ "$(memory_kills)" = 0 ] || error='it needed more memory than the limit, spec.resources.limits.memory'
-  give_up "${1:-mysqld failed on ${DATA##*/}}: ${error:-${words:-it was killed}}"
+  give_up "${1:-mysqld failed on ${DATA##*/}}: ${error:-${words:-it was killed}}$cause"
 }
