@@ -199,8 +199,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
     const [log, dumps] = [join(work, 'function.log'), join(work, 'pairs')];
     process.env.CLUSTER_SUITE = JSON.stringify({ image, mysqlImage, s3Image, log, dumps });
     if (!pairs) {
-      const options = { ...workload, isPooled: true, minutes, rounds, tell };
-      const { summary, ...result } = await playEndurance(options);
+      const { summary, ...result } = await playEndurance({ ...workload, minutes, tell });
       return conclude(values, result, summary, result.failures);
     }
     const played = await playPairs(pairs, workload, tell);

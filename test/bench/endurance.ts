@@ -21,7 +21,7 @@ import { memoryTable } from './soak-report.ts';
 import { recordSamples } from './soak-run.ts';
 import type { Options } from './workload.ts';
 
-/** Returns the Mysql's further spec. The poolers stay on `home`, where no fault ends them. */
+/** Returns the spec fields that this test adds. The poolers run on the node `home`, which gets no faults. */
 const specWith = (home: string) => ({
   ...FOR_SOURCES,
   pooler: { podTemplate: { affinity: {}, nodeSelector: { 'kubernetes.io/hostname': home } } },
@@ -36,7 +36,7 @@ export interface Endurance {
   readonly failures: readonly string[];
 }
 
-export async function playEndurance(options: Options): Promise<Endurance> {
+export async function playEndurance(options: Omit<Options, 'isPooled' | 'rounds'>): Promise<Endurance> {
   const { seed, minutes, tell } = options;
   return withLedger(options, specWith(await firstNode()), tell, async (workload, ledger) => {
     const { at } = workload;
@@ -79,8 +79,8 @@ export async function playEndurance(options: Options): Promise<Endurance> {
 }
 
 /**
- * Treats all agents of one member as one container, and so all containers of the source. Each alone may live
- * too short for its growth to be judged.
+ * Gives one id to the successive containers of a member's agent, and one to those of the source. Faults
+ * replace them too often for the memory growth of a single container to be measured.
  */
 function joined(one: RunningContainer): RunningContainer {
   if (one.program === 'source') return { ...one, id: 'source' };
