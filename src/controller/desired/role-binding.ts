@@ -4,7 +4,7 @@ import type { Named } from '../../api/kubernetes-object.ts';
 
 export const RBAC = 'rbac.authorization.k8s.io';
 
-/** Returns a RoleBinding that binds the Role of its own name to the ServiceAccount of that name. */
+/** Returns a RoleBinding that grants a Role to a ServiceAccount. All three have the name in `metadata`. */
 export function sameNameRoleBinding(metadata: Named['metadata']): Named<RoleBinding> {
   const { name, namespace } = metadata;
   return {

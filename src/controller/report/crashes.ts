@@ -11,7 +11,9 @@ import type { MemberView } from '../facts/member-view.ts';
 import { isServer, outOfMemory } from '../facts/pod-trouble.ts';
 
 const KILLED_EXIT_CODE = 137;
-/** The advice after an OOM kill in a group. No setting of MySQL bounds the memory of concurrent commits. */
+/**
+ * The Event gives this advice after an OOM kill in a group, because MySQL does not bound concurrent commits.
+ */
 const LARGE_COMMITS =
   'Large transactions that commit at the same time can cause this:' +
   ' keep their sum below twice group_replication_transaction_size_limit';
@@ -53,7 +55,7 @@ export function crashEvents(
   { observed: { mysql }, memberViews }: Facts,
   status: MysqlStatus,
 ): EventToRecord[] {
-  // The record is used instead of the members' reports, because a server that has crashed may not answer.
+  // The status says whether the Mysql runs without Group Replication. A crashed server cannot be asked.
   const isStandalone = status.bootstrap?.standalone;
   return (status.crashes ?? []).flatMap(({ name, count, lastTime, lastReason }) => {
     if (mysql.status?.crashes?.some((before) => before.name === name && before.count === count)) return [];

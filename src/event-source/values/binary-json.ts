@@ -17,7 +17,7 @@ const SCALARS: Readonly<Record<number, readonly [size: number, read: (bytes: Buf
   8: [4, (bytes) => bytes.readUInt32LE()],
   9: [8, (bytes) => bytes.readBigInt64LE()],
   10: [8, (bytes) => bytes.readBigUInt64LE()],
-  // A whole double is printed with `.0`, because MySQL would otherwise parse it as an integer.
+  // A DOUBLE without a fraction is printed as `1.0`, because MySQL would parse `1` as a JSON integer.
   11: [8, (bytes) => doubleText(bytes.readDoubleLE()).replace(/^-?\d+$/, '$&.0')],
 };
 

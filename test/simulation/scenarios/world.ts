@@ -106,7 +106,9 @@ const WARM_UP = 15_000;
  * stuck in a loop without advancing its clock.
  */
 const MOST_STEPS = 100_000;
-/** The most events at one instant. More mean that two programs call each other endlessly. */
+/**
+ * The limit on events at one simulated time. Exceeding it means that two programs call each other in a loop.
+ */
 const MOST_EVENTS_AT_ONCE = 1_000;
 
 const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
@@ -160,7 +162,7 @@ export class World {
    * turn of the event loop, nothing is left to run at the current simulated time.
    */
   #stirred = 0;
-  /** The number of events that were posted at the time of the last one. */
+  /** The simulated time of the latest event, and the number of events that were posted at that time. */
   #instant = { now: 0, events: 0 };
   readonly #held: (() => void)[] = [];
 

@@ -149,7 +149,7 @@ broken() {
     case $line in
       *'[ERROR]'*"${2:-}"*) error=${error:-${line#*'[ERROR] '}} ;;
       *MY-014079*) error=${line#*'[Server] '} ;; # This warning shows a definition that stops an upgrade.
-      # With glibc's allocator, mysqld aborts before that warning. This earlier one names the function.
+      # MY-015652 names a function that a table needs. With glibc, mysqld aborts before it logs MY-014079.
       *MY-015652*': FUNCTION '*) cause=" (${line##*: })" ;;
       *' ['*) ;;
       *) words=$line ;;
