@@ -51,6 +51,11 @@ const PREPARE_XA = [
   "XA PREPARE 'x'",
 ];
 const UNDO_XA = ["XA ROLLBACK 'x'", 'DROP TABLE app.locked'];
+/**
+ * A text with enough words to make InnoDB flush the full-text cache. They are all in one row, so that InnoDB
+ * flushes once. Many rows can leave the cache so full that the next commit, however small, is flushed too.
+ */
+const MANY_WORDS = Array.from({ length: 3_000 }, (_, index) => 1_000 + index).join(' ');
 const insert = (table: string, id: number) =>
   `INSERT INTO ${table} (id, body) VALUES (${id}, 'about red apple banana ox')`;
 
@@ -99,7 +104,7 @@ describe('a full-text search', { skip: noSite }, () => {
       await site.sql('db', [
         insert(table, 2),
         `INSERT INTO ${table} (id, body) WITH RECURSIVE n (i) AS (SELECT 3 UNION ALL SELECT i + 1 FROM n WHERE i < 900)
-          SELECT i, CONCAT_WS(' ', SHA2(i, 256), SHA2(-i, 256), SHA2(i, 224)) FROM n`,
+          SELECT i, IF(i = 900, '${MANY_WORDS}', '') FROM n`,
       ]);
     for (const name of INNODB_NAMES)
       await eventually('the index is on the disk', 60, async () => {
