@@ -124,6 +124,7 @@ const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'transaction_write_set_extraction = XXHASH64': '5.7.22 to 5.7.44',
     'log_slave_updates = ON': '5.7.22 to 5.7.44',
     "performance_schema_instrument = 'wait/lock/metadata/sql/mdl=ON'": '5.7.22 to 5.7.44',
+    'thread_cache_size = 0': '5.7.22 to 5.7.44',
     'loose_group_replication_ip_whitelist = 0.0.0.0/0': '5.7.22 to 8.0.13',
     'loose_group_replication_ip_whitelist = 0.0.0.0/0,::/0': '8.0.14 to 8.0.21',
     'loose_group_replication_ip_allowlist = 0.0.0.0/0,::/0': '8.0.22 to 9.7.4',

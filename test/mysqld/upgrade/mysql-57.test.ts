@@ -97,6 +97,9 @@ describe('mysql:5.7', { skip }, () => {
 
   // Upgrade through a hibernation: 8.0.33 has no TLS 1.1, so it cannot share a group with this build of 5.7.
   test('a MySQL 5.7 group is upgraded to 8.0 with its data while it is hibernated', async () => {
+    // A cached thread can make the shutdown hang, and 8.0 cannot open the data of a server that was killed.
+    for (const port of await members())
+      assert.deepEqual(await site.sql(NAME, ['SELECT @@thread_cache_size AS size'], port), [{ size: 0 }]);
     await site.patch(NAME, { size: 0 });
     await site.until(NAME, 'Hibernated', /./, 180);
     await site[Symbol.asyncDispose]();
