@@ -4,7 +4,7 @@
  */
 import { AGENT_MIB } from '../mysqld/support/cgroup.ts';
 import { appliedOrKilled, type LimitedGroup, sampled, startLimitedGroup } from './limited-group.ts';
-import { NUMBERS, randomRows } from './memory-transactions.ts';
+import { NUMBERS, openTransactions, randomRows } from './memory-transactions.ts';
 
 /** The bytes that one inserted row adds to a transaction's size, as Group Replication counts it. */
 const ROW_BYTES = 1_045;
@@ -49,11 +49,9 @@ async function prepare(group: LimitedGroup): Promise<number> {
 }
 
 async function commitAtOnce(group: LimitedGroup, count: number, rows: number) {
-  const sessions = await Promise.all(Array.from({ length: count }, () => group.primary.connect()));
-  for (const session of sessions)
-    for (const statement of ['BEGIN', randomRows('app.t', rows)]) await session.query(statement);
+  const commitAll = await openTransactions(group.primary, Array(count).fill(randomRows('app.t', rows)));
   return sampled(group.cgroups, async () => {
-    await Promise.all(sessions.map((session) => session.query('COMMIT').finally(() => session.destroy())));
+    await commitAll();
     await appliedOrKilled(group);
   });
 }

@@ -39,10 +39,8 @@ export async function largeTransactions(
   const batches = Array.from({ length: Math.max(BATCHES, concurrent) }, (_, batch) => batch);
 
   async function atOnce(count: number): Promise<void> {
-    const sessions = await Promise.all(batches.slice(0, count).map(() => primary.connect()));
-    for (const [batch, session] of sessions.entries())
-      for (const statement of ['BEGIN', update(batch)]) await session.query(statement);
-    await Promise.all(sessions.map((session) => session.query('COMMIT').finally(() => session.destroy())));
+    const commitAll = await openTransactions(primary, batches.slice(0, count).map(update));
+    await commitAll();
   }
 
   return {
@@ -69,4 +67,20 @@ export async function largeTransactions(
     },
     [`${concurrent} at once`]: () => atOnce(concurrent),
   };
+}
+
+/** Runs each statement in its own open transaction, and returns a function that commits them all at once. */
+export async function openTransactions(
+  primary: Pod,
+  statements: readonly string[],
+): Promise<() => Promise<unknown>> {
+  const sessions: Awaited<ReturnType<Pod['connect']>>[] = [];
+  for (const statement of statements) {
+    const session = await primary.connect();
+    sessions.push(session);
+    await session.query('BEGIN');
+    await session.query(statement);
+  }
+  return () =>
+    Promise.all(sessions.map((session) => session.query('COMMIT').finally(() => session.destroy())));
 }

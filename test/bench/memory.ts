@@ -8,7 +8,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { Misused, runScriptCli, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
 import { ArchiveFunction } from '../mysqld/support/archive-function.ts';
-import { AGENT_MIB, AGENT_SHARE, Cgroup } from '../mysqld/support/cgroup.ts';
+import { AGENT_MIB, AGENT_SHARE, type Cgroup } from '../mysqld/support/cgroup.ts';
 import { type Clients, clientsOf } from '../mysqld/support/clients.ts';
 import { ACCESS, answers, Machine, membersOf, stateOf } from '../mysqld/support/group.ts';
 import { INSTALLED, noMysqld } from '../mysqld/support/installation.ts';
@@ -16,6 +16,7 @@ import type { Pod } from '../mysqld/support/pod.ts';
 import { eventually } from '../support/eventually.ts';
 import { measureCommits } from './commits.ts';
 import { measureCompression } from './compression.ts';
+import { cgroupIn } from './limited-group.ts';
 import { largeTransactions } from './memory-transactions.ts';
 
 const HELP = `npm run bench:memory -- [options]
@@ -118,23 +119,15 @@ async function measure(
   standalone: boolean,
   atOnce: number,
 ): Promise<Row> {
-  const groups = Array.from({ length: 3 }, () => new Cgroup(limit - AGENT_MIB));
-  await using _ = {
-    async [Symbol.asyncDispose]() {
-      for (const group of groups)
-        await eventually('its processes are gone', 30, async () => {
-          group[Symbol.dispose]();
-          return true;
-        });
-    },
-  };
+  await using stack = new AsyncDisposableStack();
+  const groups = Array.from({ length: 3 }, () => cgroupIn(stack, limit - AGENT_MIB));
   await using machine = await Machine.onDisk();
   const resident: Record<string, number> = {};
   let phase = 'start';
   const sampler = setInterval(() => {
     resident[phase] = Math.max(resident[phase] ?? 0, ...groups.map((group) => group.resident));
   }, 20);
-  using __ = { [Symbol.dispose]: () => clearInterval(sampler) };
+  using _ = { [Symbol.dispose]: () => clearInterval(sampler) };
   const enter = (next: string) => {
     console.error(`  at most ${resident[phase]} MiB`);
     console.error(`… ${next}, from ${groups.map((group) => group.resident).join(', ')} MiB`);
