@@ -92,8 +92,8 @@ e2eTest(
     const restored = await applicationOf(at, 'back');
     assert.equal(await restored('SELECT GROUP_CONCAT(id ORDER BY id) FROM `заказы`'), '1,2,3');
 
-    assert.deepEqual(await untouched(), before);
     const now = await statusFields(at);
+    assert.deepEqual(await untouched(), before);
     assert.deepEqual(
       fields.filter((field) => !now.includes(field)),
       [],

@@ -1,6 +1,7 @@
 /** Records the pods, Secrets and status fields that an operator upgrade must leave unchanged. */
 
 import { basename, join } from 'node:path';
+import { conditionOf } from '../../../src/api/mysql.ts';
 import { checkOut } from '../../support/release.ts';
 import type { E2eTest } from '../support/e2e.ts';
 import { pollCluster } from '../support/kubectl.ts';
@@ -29,8 +30,15 @@ const fieldsOf = (value: unknown, path = ''): readonly string[] => {
   return Object.entries(value).flatMap(([key, child]) => fieldsOf(child, `${path}.${key}`));
 };
 
+/**
+ * Returns the paths of the status fields of all Mysqls, once their agents have been replaced. Until then,
+ * `status.resync` only requests the next reconcile, and lacks its other fields.
+ */
 export async function statusFields(at: E2eTest) {
-  const mysqls = await at.list('mysql');
+  const mysqls = await pollCluster('no agent is being replaced', 300, async () => {
+    const all = await at.list('mysql');
+    return all.every(({ status }) => conditionOf(status, 'Progressing')?.reason !== 'ReplacingAgents') && all;
+  });
   return mysqls.flatMap(({ metadata, status }) => fieldsOf(status, metadata.name)).sort();
 }
 

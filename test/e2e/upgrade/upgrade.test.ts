@@ -34,8 +34,8 @@ describe('an upgrade', () => {
       for (const overlay of [suite().overlay, before]) {
         await install(overlay);
         await allSettled(at, [...names]);
-        assert.deepEqual(await members(at), pods);
         const now = await statusFields(at);
+        assert.deepEqual(await members(at), pods);
         assert.deepEqual(
           fields.filter((field) => !now.includes(field)),
           [],
