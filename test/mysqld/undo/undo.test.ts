@@ -23,6 +23,9 @@ describe('undo', { skip: noMysqld || without('undo', '8.0.23') }, () => {
     for (const [index, { given }] of CASES.entries())
       await scene.sql(`CREATE DATABASE case${index} COLLATE utf8mb4_unicode_ci`, ...run(index, given));
     await scene.backUp();
+    // Stop the agent, because it records scheduled events at a time of its own, and the tests attribute every
+    // new GTID to a mistake or to the undo.
+    await scene.primary.stopAgent();
   });
   after(() => scene?.[Symbol.asyncDispose]());
 
