@@ -122,6 +122,16 @@ describe('the guards of accounts and databases', { skip: noTenants }, () => {
     assert.deepEqual((await apply([live('a/old3', absent)])).reasons, ['DropRefused']);
   });
 
+  test("if an earlier operator release dropped a database, and only the server has a record of that, a revert does not drop the database's successor", async () => {
+    await pod.sql('CREATE DATABASE old4');
+    await refusedOfSpec({ databases: [{ name: 'old4', ...absent }] });
+    assert.equal(await exists('old4'), false);
+    await pod.sql('DROP TABLE mysql_operator.incarnations');
+    // With `isUpgraded`, the status has no drop requests, which would otherwise protect the database too.
+    await refusedOfSpec({ databases: [{ name: 'old4' }] }, { isUpgraded: true });
+    await assertRevertKeeps('old4', absent);
+  });
+
   test("a database's first drop needs no confirmDrop when it is retried after waiting for a lock", async () => {
     const databases = [{ name: 'held', ...absent }];
     await refusedOfSpec({ databases: [{ name: 'held' }], users: [{ name: 'held', owner: ['held'] }] });
