@@ -4,7 +4,10 @@ import type { Named } from '../../api/kubernetes-object.ts';
 
 export const RBAC = 'rbac.authorization.k8s.io';
 
-/** Returns a RoleBinding that grants a Role to a ServiceAccount. All three have the name in `metadata`. */
+/**
+ * Returns a RoleBinding that grants a Role to a ServiceAccount. The RoleBinding, the Role and the
+ * ServiceAccount are all named `metadata.name`.
+ */
 export function sameNameRoleBinding(metadata: Named['metadata']): Named<RoleBinding> {
   const { name, namespace } = metadata;
   return {

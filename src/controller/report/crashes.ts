@@ -12,7 +12,8 @@ import { isServer, outOfMemory } from '../facts/pod-trouble.ts';
 
 const KILLED_EXIT_CODE = 137;
 /**
- * The Event gives this advice after an OOM kill in a group, because MySQL does not bound concurrent commits.
+ * The advice that the Event gives after an OOM kill in a group. Group Replication limits the size of each
+ * transaction, but not the memory of several that commit at once.
  */
 const LARGE_COMMITS =
   'Large transactions that commit at the same time can cause this:' +
@@ -55,7 +56,8 @@ export function crashEvents(
   { observed: { mysql }, memberViews }: Facts,
   status: MysqlStatus,
 ): EventToRecord[] {
-  // The status says whether the Mysql runs without Group Replication. A crashed server cannot be asked.
+  // A standalone Mysql runs without Group Replication, so the advice on large commits does not apply to it.
+  // The flag is read from the status, because a crashed server may not answer a query.
   const isStandalone = status.bootstrap?.standalone;
   return (status.crashes ?? []).flatMap(({ name, count, lastTime, lastReason }) => {
     if (mysql.status?.crashes?.some((before) => before.name === name && before.count === count)) return [];

@@ -92,6 +92,7 @@ e2eTest(
     const restored = await applicationOf(at, 'back');
     assert.equal(await restored('SELECT GROUP_CONCAT(id ORDER BY id) FROM `заказы`'), '1,2,3');
 
+    // Read the status before the pods, because statusFields waits until the agents have been replaced.
     const now = await statusFields(at);
     assert.deepEqual(await untouched(), before);
     assert.deepEqual(

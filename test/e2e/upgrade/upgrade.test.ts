@@ -34,6 +34,7 @@ describe('an upgrade', () => {
       for (const overlay of [suite().overlay, before]) {
         await install(overlay);
         await allSettled(at, [...names]);
+        // Read the status before the pods, because statusFields waits until the agents have been replaced.
         const now = await statusFields(at);
         assert.deepEqual(await members(at), pods);
         assert.deepEqual(

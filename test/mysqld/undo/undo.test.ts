@@ -23,8 +23,8 @@ describe('undo', { skip: noMysqld || without('undo', '8.0.23') }, () => {
     for (const [index, { given }] of CASES.entries())
       await scene.sql(`CREATE DATABASE case${index} COLLATE utf8mb4_unicode_ci`, ...run(index, given));
     await scene.backUp();
-    // Stop the agent, because it records scheduled events at a time of its own, and the tests attribute every
-    // new GTID to a mistake or to the undo.
+    // Stop the agent, because it writes to its table of enabled scheduled events in the background. The tests
+    // would take those transactions for part of a mistake or of the undo.
     await scene.primary.stopAgent();
   });
   after(() => scene?.[Symbol.asyncDispose]());

@@ -55,10 +55,10 @@ version_options() {
     lines 'master_info_repository = TABLE' 'relay_log_info_repository = TABLE' \
       'transaction_write_set_extraction = XXHASH64' 'log_slave_updates = ON' \
       "performance_schema_instrument = 'wait/lock/metadata/sql/mdl=ON'"
+    # Turn off the thread cache. If 5.7 hands a connection to a cached thread as its shutdown begins, the
+    # shutdown hangs until the server is killed, and 8.0 then refuses to upgrade the data.
+    echo 'thread_cache_size = 0'
   fi
-  # Turn off the thread cache of 5.7. A connection that is handed to a cached thread as the shutdown begins
-  # makes it hang, and 8.0 cannot open the data of a 5.7 server that was then killed.
-  if ! at_least 8.0.0; then echo 'thread_cache_size = 0'; fi
   # Allow all addresses, because XCom accepts only private ones by default, and a pod may have any address.
   # IPv6 needs 8.0.14. Newer servers need the list too, because a group that older ones bootstrapped uses
   # XCom.
