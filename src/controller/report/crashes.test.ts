@@ -60,7 +60,10 @@ test('an OOM kill is counted as one crash, although both the container status an
 test('the Event of an OOM kill names concurrent large commits as a cause, but only in a group', () => {
   const noteOf = (cluster: ClusterBuilder, reason: string) =>
     report(cluster, `1:10:${reason}`).events[0]?.note ?? assert.fail('there is no Event');
-  assert.match(noteOf(aCluster().online(), 'OOMKilled'), /OOMKilled: .*commit at the same time.*below twice/);
+  assert.match(
+    noteOf(aCluster().online(), 'OOMKilled'),
+    /OOMKilled: .*commit at the same time.*below 1\/32 of/,
+  );
   assert.doesNotMatch(noteOf(aCluster().online(), 'Crashed'), /commit/);
   const standalone = aCluster({ size: 1 }).offline(0, undefined, { standalone: true });
   standalone.status({ bootstrap: { member: 'db-0', executed: '', at: secondsAgo(60), standalone: true } });

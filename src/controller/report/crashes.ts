@@ -13,11 +13,12 @@ import { isServer, outOfMemory } from '../facts/pod-trouble.ts';
 const KILLED_EXIT_CODE = 137;
 /**
  * The advice that the Event gives after an OOM kill in a group. Group Replication limits the size of each
- * transaction, but not the memory of several that commit at once.
+ * transaction, but not the memory of several that commit at once. The safe sum is given in terms of memory,
+ * because the user or an earlier release may have set a higher transaction limit.
  */
 const LARGE_COMMITS =
   'Large transactions that commit at the same time can cause this:' +
-  ' keep their sum below twice group_replication_transaction_size_limit';
+  " keep their sum below 1/32 of a member's memory, and below 288 MiB";
 
 /**
  * Returns the OOM kills of the member's server container. With cgroups v2 the kernel kills the whole
