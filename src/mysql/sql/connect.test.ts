@@ -47,6 +47,13 @@ describe('the operator logs in', () => {
   });
 });
 
+test('the check of a pinned certificate does not call getPeerX509Certificate(), which leaks memory', async (t) => {
+  const leaking = t.mock.method(tls.TLSSocket.prototype, 'getPeerX509Certificate');
+  await using member = await scriptedServer('9.7.4');
+  (await connect(targetAt(member.port, CERTIFICATES))).close();
+  assert.deepEqual([member.users, leaking.mock.callCount()], [['operator'], 0]);
+});
+
 test('a MySQL connection uses the smallest possible cache for prepared statements', async () => {
   await using member = await scriptedServer('9.7.4');
   const server = await connect(targetAt(member.port, CERTIFICATES));

@@ -242,7 +242,8 @@ function pinCertificates(fields: PrivateFields, certificates: readonly string[])
   fields.startTLS = (done) =>
     start.call(fields, (error) => {
       const { stream } = fields;
-      const shown = stream instanceof TLSSocket ? stream.getPeerX509Certificate()?.fingerprint256 : undefined;
+      // Avoid getPeerX509Certificate(), because in Node 24 each call leaks the issuer's certificate.
+      const shown = stream instanceof TLSSocket ? stream.getPeerCertificate()?.fingerprint256 : undefined;
       const isProven = shown !== undefined && certificates.includes(shown);
       done(error ?? (isProven ? undefined : new Unproven()));
     });
