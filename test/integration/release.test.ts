@@ -5,7 +5,7 @@ import { execFile, execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { copyFileSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -402,45 +402,73 @@ describe('the release', { skip: withoutKubectl }, () => {
       await assert.rejects(template('--kube-version', 'v1.28.15'), /kubeVersion: >=1\.29\.0-0/);
     });
 
-    test('helm uninstall keeps the Mysqls and MysqlDatabases, and the chart can then be installed again', async () => {
+    /** Starts an embedded API that knows the chart's kinds, and returns functions that run programs on it. */
+    async function aClusterIn(stack: AsyncDisposableStack) {
       const cluster = new KubernetesCluster();
-      const api = await serveApi(cluster.api);
-      const stop = cluster.run();
+      const api = stack.adopt(await serveApi(cluster.api), (served) => served.close());
+      stack.defer(cluster.run());
       const env = { ...process.env, KUBECONFIG: api.kubeconfig };
       const reported = async (program: string, ...args: readonly string[]) =>
         (await run(program, args, { env })).stdout;
       const helm = (...args: readonly string[]) => reported(HELM, ...args, '--namespace', 'mysql-operator');
-      try {
-        const strangers = join(work, 'strangers.json');
-        writeFileSync(strangers, STRANGERS.map((crd) => JSON.stringify(crd)).join(''));
-        await reported('kubectl', 'apply', '--filename', strangers);
-        await assert.rejects(
-          reported(HELM, 'install', 'x', chart),
-          /add --namespace mysql-operator --create-namespace/,
-        );
-        const notes = await helm('install', 'x', chart, '--create-namespace');
-        // Run the command from the chart's notes, as a user would copy it.
-        const [command = ''] = /kubectl apply.+<<END\n[\s\S]+?\nEND\n/.exec(notes) ?? [];
-        assert.match(await reported('sh', '-c', command), /mysql-sample created/);
-        await reported(
-          'kubectl',
-          'apply',
-          '--filename',
-          join(root, 'crds/samples/mysqldatabase-sample.yaml'),
-        );
-        assert.match(await helm('uninstall', 'x'), /kept[\s\S]+mysqls\.example\.com/);
-        assert.match(await reported('kubectl', 'get', 'mysqldatabase', '--output=name'), /orders/);
-        assert.equal(
-          await reported('kubectl', 'get', 'mysql,cronjob', '--output=name'),
-          'mysql.example.com/mysql-sample\n',
-        );
-        await helm('install', 'x', chart);
-        assert.match(await reported('kubectl', 'get', 'mysql', '--output=name'), /mysql-sample/);
-      } finally {
-        stop();
-        await api.close();
-      }
+      const strangers = join(work, 'strangers.json');
+      writeFileSync(strangers, STRANGERS.map((crd) => JSON.stringify(crd)).join(''));
+      await reported('kubectl', 'apply', '--filename', strangers);
+      return { reported, helm };
+    }
+
+    test('helm uninstall keeps the Mysqls and MysqlDatabases, and the chart can then be installed again', async () => {
+      await using stack = new AsyncDisposableStack();
+      const { reported, helm } = await aClusterIn(stack);
+      await assert.rejects(
+        reported(HELM, 'install', 'x', chart),
+        /add --namespace mysql-operator --create-namespace/,
+      );
+      const notes = await helm('install', 'x', chart, '--create-namespace');
+      // Run the command from the chart's notes, as a user would copy it.
+      const [command = ''] = /kubectl apply.+<<END\n[\s\S]+?\nEND\n/.exec(notes) ?? [];
+      assert.match(await reported('sh', '-c', command), /mysql-sample created/);
+      await reported('kubectl', 'apply', '--filename', join(root, 'crds/samples/mysqldatabase-sample.yaml'));
+      assert.match(await helm('uninstall', 'x'), /kept[\s\S]+mysqls\.example\.com/);
+      assert.match(await reported('kubectl', 'get', 'mysqldatabase', '--output=name'), /orders/);
+      assert.equal(
+        await reported('kubectl', 'get', 'mysql,cronjob', '--output=name'),
+        'mysql.example.com/mysql-sample\n',
+      );
+      await helm('install', 'x', chart);
+      assert.match(await reported('kubectl', 'get', 'mysql', '--output=name'), /mysql-sample/);
     });
+
+    for (const page of ['docs/user/install.md', 'docs/user/upgrade.md'])
+      test(`the helm upgrade of ${page} installs the new chart's image, and keeps the values that the user has set`, async () => {
+        await using stack = new AsyncDisposableStack();
+        const { reported, helm } = await aClusterIn(stack);
+        const { path } = stack.use(temporaryFolder());
+        await run('tar', ['-xf', chart, '-C', path]);
+        const values = join(path, 'mysql-operator/values.yaml');
+        writeFileSync(values, readFileSync(values, 'utf8').replace(released.image, 'earlier:1'));
+        await helm(
+          'install',
+          'mysql-operator',
+          dirname(values),
+          '--create-namespace',
+          '--set=resyncMinutes=10',
+        );
+        const resync = async () => {
+          const args = [
+            'get',
+            'cronjob/mysql-operator-resync',
+            '--namespace=mysql-operator',
+            '--output=json',
+          ];
+          const { spec } = JSON.parse(await reported('kubectl', ...args));
+          return [spec.jobTemplate.spec.template.spec.containers[0].image, spec.schedule];
+        };
+        assert.deepEqual(await resync(), ['earlier:1', '*/10 * * * *']);
+        const [, ...args] = commandsIn(page, /^helm upgrade/).split(' ');
+        await reported(HELM, ...args.map((arg) => (arg.endsWith('.tgz') ? chart : arg)));
+        assert.deepEqual(await resync(), [released.image, '*/10 * * * *']);
+      });
   });
 
   test("the release's SBOM lists exactly the bundled npm packages, as well as Node and the base images", () => {
