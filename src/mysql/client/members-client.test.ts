@@ -198,14 +198,30 @@ test("a member's admin port counts as usable for Group Replication only if the a
   ]);
 });
 
-test('the report of a member that cannot reach any seed names the port to open', async () => {
+describe('a failed connection to a seed', () => {
   const message =
     'Failed to establish MySQL client connection in Group Replication. Error establishing connection.';
-  await using server = await scriptedServer('8.4.3', (statement) =>
-    statement.includes('starts.times') ? { message, times: '1', ago: '9' } : undefined,
-  );
-  const [report] = await membersAt(() => server.port).report([memberAt(0)], ACCESS, signal);
-  assert.match(String(report?.answered && report.trouble), /closes 33062, open it/);
+  async function troubleAfter(times: number, { note = '', state = 'OFFLINE' } = {}) {
+    await using server = await scriptedServer('8.4.3', (statement) => {
+      if (statement.includes('starts.times')) return { message, times: `${times}`, ago: '9' };
+      if (statement.includes('group_seeds AS note')) return { note, now: '10' };
+      return statement.includes('MEMBER_STATE') ? { id: SCRIPTED_UUID, state } : undefined;
+    });
+    const [report] = await membersAt(() => server.port).report([memberAt(0)], ACCESS, signal);
+    assert.ok(report?.answered);
+    assert.equal(report.state, state);
+    return report.trouble;
+  }
+
+  test('the report of a member that cannot reach any seed names the port to open', async () => {
+    assert.match(await troubleAfter(2), /closes 33062, open it/);
+    assert.match(await troubleAfter(1, { note: `failed group 1 9 ${message}` }), /closes 33062, open it/);
+  });
+
+  test('the report of a member blames no firewall during its first join, or after the group has admitted it', async () => {
+    assert.equal(await troubleAfter(1), '');
+    assert.equal(await troubleAfter(2, { state: 'RECOVERING' }), '');
+  });
 });
 
 test('bootstrapping from a member in ERROR stops Group Replication, commits the empty transaction that marks a new GTID history, turns super_read_only back on and starts the group', async () => {

@@ -62,13 +62,20 @@ export async function diagnoseStart(
   // did not respond or a donor without the binary logs.
   if (isRecovering && (await session.server.rows(HAS_DONOR)).length > 0) return { refused, trouble: '' };
   const message = redactedEntry(unwrapped(recorded?.message ?? String(logged?.message ?? '')));
+  const explained = explainNoConnection(message, !isRecovering && (recorded !== undefined || times > 1));
   return {
     refused,
-    trouble: refused
-      ? await withPersistedAdvice(message.replace(NO_CONNECTION, `$1: ${PORTS_ADVICE}`), session)
-      : message,
+    trouble: refused && explained ? await withPersistedAdvice(explained, session) : explained,
   };
 }
+
+/**
+ * Adds advice on firewalls to the message about a failed connection, or returns '' for it unless a start has
+ * failed. A join that succeeds logs that message too, for each seed that is down. Other messages stay as they
+ * are.
+ */
+const explainNoConnection = (message: string, hasFailed: boolean): string =>
+  message.replace(NO_CONNECTION, hasFailed ? `$1: ${PORTS_ADVICE}` : '');
 
 /** Strips the server's "Plugin … reported" wrapper from a log message. */
 const unwrapped = (message: string): string => message.replace(/^Plugin \w+ reported: '(.*)'$/s, '$1');
