@@ -62,7 +62,9 @@ export async function diagnoseStart(
   // did not respond or a donor without the binary logs.
   if (isRecovering && (await session.server.rows(HAS_DONOR)).length > 0) return { refused, trouble: '' };
   const message = redactedEntry(unwrapped(recorded?.message ?? String(logged?.message ?? '')));
-  const explained = explainNoConnection(message, !isRecovering && (recorded !== undefined || times > 1));
+  // The error log's count can include a start that is still running, so only a second start proves a failure.
+  const hasFailed = !isRecovering && (recorded !== undefined || times > 1);
+  const explained = explainNoConnection(message, hasFailed);
   return {
     refused,
     trouble: refused && explained ? await withPersistedAdvice(explained, session) : explained,
@@ -70,9 +72,9 @@ export async function diagnoseStart(
 }
 
 /**
- * Adds advice on firewalls to the message about a failed connection, or returns '' for it unless a start has
- * failed. A join that succeeds logs that message too, for each seed that is down. Other messages stay as they
- * are.
+ * Rewrites the log message about a failed connection between members, and leaves other messages unchanged. If
+ * START GROUP_REPLICATION has failed, the message gets advice on firewalls. Otherwise the result is empty,
+ * because a successful join logs the same message for each seed that is down.
  */
 const explainNoConnection = (message: string, hasFailed: boolean): string =>
   message.replace(NO_CONNECTION, hasFailed ? `$1: ${PORTS_ADVICE}` : '');

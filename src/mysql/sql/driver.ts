@@ -242,7 +242,8 @@ function pinCertificates(fields: PrivateFields, certificates: readonly string[])
   fields.startTLS = (done) =>
     start.call(fields, (error) => {
       const { stream } = fields;
-      // Avoid getPeerX509Certificate(), because in Node 24 each call leaks the issuer's certificate.
+      // Read the server's certificate with getPeerCertificate(). In Node 24, getPeerX509Certificate() never
+      // frees the CA certificate that the server sends with it, which would leak memory on every connection.
       const shown = stream instanceof TLSSocket ? stream.getPeerCertificate()?.fingerprint256 : undefined;
       const isProven = shown !== undefined && certificates.includes(shown);
       done(error ?? (isProven ? undefined : new Unproven()));
