@@ -201,10 +201,11 @@ test("a member's admin port counts as usable for Group Replication only if the a
 describe('a failed connection to a seed', () => {
   const message =
     'Failed to establish MySQL client connection in Group Replication. Error establishing connection.';
-  async function troubleAfter(times: number, { note = '', state = 'OFFLINE' } = {}) {
+  async function troubleAfter(times: number, { note = '', state = 'OFFLINE', bootstrapping = '0' } = {}) {
     await using server = await scriptedServer('8.4.3', (statement) => {
       if (statement.includes('starts.times')) return { message, times: `${times}`, ago: '9' };
       if (statement.includes('group_seeds AS note')) return { note, now: '10' };
+      if (statement.includes('AS bootstrapping')) return { bootstrapping };
       return statement.includes('MEMBER_STATE') ? { id: SCRIPTED_UUID, state } : undefined;
     });
     const [report] = await membersAt(() => server.port).report([memberAt(0)], ACCESS, signal);
@@ -216,6 +217,10 @@ describe('a failed connection to a seed', () => {
   test('the report of a member that cannot reach any seed names the port to open', async () => {
     assert.match(await troubleAfter(2), /closes 33062, open it/);
     assert.match(await troubleAfter(1, { note: `failed group 1 9 ${message}` }), /closes 33062, open it/);
+  });
+
+  test('the report of a member whose bootstrap cannot connect to itself names the port before the start has ended', async () => {
+    assert.match(await troubleAfter(1, { bootstrapping: '1' }), /closes 33062, open it/);
   });
 
   test('the report of a member blames no firewall during its first join, or after the group has admitted it', async () => {

@@ -34,6 +34,8 @@ const PORTS_ADVICE =
 
 const MAX_NAMED = 5;
 
+const IS_BOOTSTRAPPING = 'SELECT @@global.group_replication_bootstrap_group AS bootstrapping';
+
 const HAS_DONOR =
   "SELECT 1 FROM performance_schema.replication_connection_status WHERE CHANNEL_NAME = 'group_replication_recovery'" +
   " AND SERVICE_STATE = 'ON' AND RECEIVED_TRANSACTION_SET <> ''";
@@ -63,7 +65,10 @@ export async function diagnoseStart(
   if (isRecovering && (await session.server.rows(HAS_DONOR)).length > 0) return { refused, trouble: '' };
   const message = redactedEntry(unwrapped(recorded?.message ?? String(logged?.message ?? '')));
   // The error log's count can include a start that is still running, so only a second start proves a failure.
-  const hasFailed = !isRecovering && (recorded !== undefined || times > 1);
+  // A bootstrap needs no such proof: it connects only to itself, so a failed connection is its own failure.
+  const hasFailed =
+    !isRecovering &&
+    (recorded !== undefined || times > 1 || (await session.server.value(IS_BOOTSTRAPPING)) === '1');
   const explained = explainNoConnection(message, hasFailed);
   return {
     refused,
