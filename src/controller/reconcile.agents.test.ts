@@ -245,6 +245,27 @@ describe('an upgrade of the operator', () => {
     assert.deepEqual(imagesOf(stage), [OLD, OLD, OLD]);
   });
 
+  test('an operator that a later version has superseded stops its requeues, instead of overwriting the pod template again and again', async () => {
+    await using stage = await aConvergedStage();
+    const earlier = install(stage, OLD);
+    install(stage, NEW);
+    await stage.reconcile();
+    Object.assign(stage.ports, earlier);
+    const { writes, again } = await stage.reconcile();
+    assert.ok(writes > 0, 'the earlier operator has put its template back');
+    assert.equal(again, false);
+  });
+
+  test('a superseded operator goes on with its requeues while the group needs repair', async () => {
+    await using stage = await aConvergedStage();
+    const earlier = install(stage, OLD);
+    install(stage, NEW);
+    await stage.reconcile();
+    Object.assign(stage.ports, earlier);
+    deleteObject(stage.cluster, 'v1', 'Pod', { ...REF, name: 'db-1' });
+    assert.equal((await stage.reconcile()).again, true);
+  });
+
   test('the replacement of agents finishes when an admission webhook rewrites their image to a mirror', async () => {
     await using stage = await aConvergedStage();
     const { cluster } = stage.ports;

@@ -14,6 +14,11 @@ export interface RequeueInput {
   readonly wakesForTenants: boolean;
   /** True if the reconcile took the objects that the Mysql owns from the cache. */
   readonly usedCache: boolean;
+  /**
+   * True if another version of the operator has taken over the Mysql, and no repair is in progress. Requeues
+   * would then make the two overwrite each other's pod template until this process ends.
+   */
+  readonly yieldsToSuccessor?: boolean;
 }
 
 /**
@@ -38,7 +43,7 @@ export function planRequeue(input: RequeueInput): RequeuePlan {
   const hasProgressed = actionWrites + statusWrites > 0;
   const awaitsTenants = hasPendingTenants || input.wakesForTenants;
   const pollsMembers = awaitsOnlyMembers && !hasActed && !awaitsTenants;
-  const again =
+  const isWanted =
     when === 'always' ||
     (when === 'afterStatusWrite' && statusWrites > 0) ||
     hasPendingTenants ||
@@ -48,6 +53,7 @@ export function planRequeue(input: RequeueInput): RequeuePlan {
     // After a reconcile that used cached objects, run another, so that convergence is confirmed with objects
     // from the API server.
     input.usedCache;
+  const again = isWanted && !input.yieldsToSuccessor;
   // Requeue urgently while a client waits for the Mysql to wake. That is needless if the reconcile only waits
   // for a pod, whose own event triggers the next reconcile sooner.
   const isUrgent = isClientWaiting && (pollsMembers || hasProgressed);

@@ -15,6 +15,8 @@ export interface AgentRelease {
    * image.
    */
   readonly image: string | undefined;
+  /** True if a process of another version, which started later than this one, has taken over the Mysql. */
+  readonly isSuperseded?: true;
 }
 
 /**
@@ -31,7 +33,7 @@ export function agentReleaseOf({ mysql, jobs: { image }, operator, at }: Observe
   const isSuperseded =
     millisOf(live?.operatorStartedAt) > startedAt.getTime() &&
     at.getTime() - millisOf(live?.since) < MAX_OVERLAP_MS;
-  if (isSuperseded) return { record: live, image: undefined };
+  if (isSuperseded) return { record: live, image: undefined, isSuperseded };
   return {
     record: { image, ...(build && { build }), since: timestamp(at), operatorStartedAt: timestamp(startedAt) },
     image: undefined,
