@@ -18,7 +18,7 @@ export interface RequeueInput {
    * True if another version of the operator has taken over the Mysql, and no repair is in progress. Requeues
    * would then make the two overwrite each other's pod template until this process ends.
    */
-  readonly yieldsToSuccessor?: boolean;
+  readonly yieldsToSuccessor?: boolean | undefined;
 }
 
 /**
