@@ -64,12 +64,13 @@ export async function diagnoseStart(
   // did not respond or a donor without the binary logs.
   if (isRecovering && (await session.server.rows(HAS_DONOR)).length > 0) return { refused, trouble: '' };
   const message = redactedEntry(unwrapped(recorded?.message ?? String(logged?.message ?? '')));
-  // The error log's count can include a start that is still running, so only a second start proves a failure.
-  // A bootstrap needs no such proof: it connects only to itself, so a failed connection is its own failure.
-  const hasFailed =
+  // `times` counts the runs of START GROUP_REPLICATION in the error log, and the latest may still succeed. So
+  // the log shows that one has failed only if it has two. A member that bootstraps a group connects only to
+  // itself, so its first failed connection already means that the start will fail.
+  const hasFailed = async (): Promise<boolean> =>
     !isRecovering &&
     (recorded !== undefined || times > 1 || (await session.server.value(IS_BOOTSTRAPPING)) === '1');
-  const explained = explainNoConnection(message, hasFailed);
+  const explained = NO_CONNECTION.test(message) ? explainNoConnection(message, await hasFailed()) : message;
   return {
     refused,
     trouble: refused && explained ? await withPersistedAdvice(explained, session) : explained,
@@ -77,9 +78,9 @@ export async function diagnoseStart(
 }
 
 /**
- * Rewrites the log message about a failed connection between members, and leaves other messages unchanged. If
- * START GROUP_REPLICATION has failed, the message gets advice on firewalls. Otherwise the result is empty,
- * because a successful join logs the same message for each seed that is down.
+ * Rewrites the log message about a failed connection between members. If START GROUP_REPLICATION has failed,
+ * the message gets advice on firewalls. Otherwise the result is empty, because a successful join logs the
+ * same message for each seed that is down.
  */
 const explainNoConnection = (message: string, hasFailed: boolean): string =>
   message.replace(NO_CONNECTION, hasFailed ? `$1: ${PORTS_ADVICE}` : '');

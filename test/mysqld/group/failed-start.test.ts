@@ -82,7 +82,8 @@ describe('a start that fails', { skip: noMysqld || without('stack MYSQL', '8.0.2
   test('a single member keeps serving when a wrong group address fails a scale-up, which is retried at the next change of the spec', async () => {
     const listenOn = (port: unknown) =>
       first.sql(`SET GLOBAL group_replication_local_address = '127.0.0.1:${port}'`);
-    // Restart the server, so that its error log has no earlier failed start and this one must explain itself.
+    // Restart the server to empty its error log, because the previous test's failed start would hide a
+    // missing reason.
     await first.replace();
     await operator.until('Healthy');
     await listenOn((await freePorts(1))[0]);
