@@ -36,6 +36,14 @@ function install(stage: Stage, image: string) {
   return process;
 }
 
+/** Lets a new operator version take over the Mysql, and has the old version run the next reconciles. */
+async function switchToSupersededOperator(stage: Stage) {
+  const earlier = install(stage, OLD);
+  install(stage, NEW);
+  await stage.reconcile();
+  Object.assign(stage.ports, earlier);
+}
+
 /** Records each replacement of an agent, and the fewest endpoints that the read Service has from then on. */
 function watch(stage: Stage) {
   const seen = { replaced: [] as string[], at: [] as number[], fewestReaders: Number.POSITIVE_INFINITY };
@@ -247,10 +255,7 @@ describe('an upgrade of the operator', () => {
 
   test('an operator that a later version has superseded stops its requeues, instead of overwriting the pod template again and again', async () => {
     await using stage = await aConvergedStage();
-    const earlier = install(stage, OLD);
-    install(stage, NEW);
-    await stage.reconcile();
-    Object.assign(stage.ports, earlier);
+    await switchToSupersededOperator(stage);
     const { writes, again } = await stage.reconcile();
     assert.ok(writes > 0, 'the earlier operator has put its template back');
     assert.equal(again, false);
@@ -258,10 +263,7 @@ describe('an upgrade of the operator', () => {
 
   test('a superseded operator goes on with its requeues while the group needs repair', async () => {
     await using stage = await aConvergedStage();
-    const earlier = install(stage, OLD);
-    install(stage, NEW);
-    await stage.reconcile();
-    Object.assign(stage.ports, earlier);
+    await switchToSupersededOperator(stage);
     deleteObject(stage.cluster, 'v1', 'Pod', { ...REF, name: 'db-1' });
     assert.equal((await stage.reconcile()).again, true);
   });

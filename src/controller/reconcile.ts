@@ -5,7 +5,6 @@
  * Mysql has converged. After a crash at any point, the next reconcile decides again from what it finds.
  */
 import { type MysqlRef, refOf } from '../api/object-names-labels-and-ports.ts';
-import type { State } from '../api/reasons.ts';
 import type { Failure } from '../errors.ts';
 import { applyDecision } from './apply-decision.ts';
 import { pollForChangesSince } from './observe/poll-members-for-changes.ts';
@@ -23,12 +22,6 @@ const GONE: ReconcileResult = {
   again: false,
   failure: undefined,
 };
-
-/**
- * The states in which a superseded process stops its requeues. It goes on in the others, because it may still
- * be the installed version, as when it started just before a last event woke the old one.
- */
-const NEEDS_NO_REPAIR: ReadonlySet<State> = new Set(['Healthy', 'RollingOut']);
 
 /**
  * Runs one reconcile. It throws Retryable or Permanent if the Mysql cannot be observed, and returns any later
@@ -60,7 +53,7 @@ export async function reconcile(
     watchesLogins: written.removedUsers.again,
     wakesForTenants: observed.sleepRecord?.forTenants === true,
     usedCache: observed.usedCache,
-    yieldsToSuccessor: decided.facts.agentRelease.isSuperseded && NEEDS_NO_REPAIR.has(decision.state),
+    isSuperseded: decided.facts.agentRelease.isSuperseded,
   });
   updateCache(decided, written.report.mysql, plan.cache, ports);
   return {

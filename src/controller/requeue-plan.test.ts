@@ -6,6 +6,7 @@ import { planRequeue, type RequeueInput } from './requeue-plan.ts';
 const plan = (requeue: Partial<Requeue>, input: Partial<RequeueInput> = {}) =>
   planRequeue({
     decision: {
+      state: 'Healthy',
       transitional: requeue.when === 'always',
       requeue: {
         when: 'never',

@@ -1,9 +1,10 @@
 /** Works out whether and how a Mysql is requeued, from what its reconcile has decided and written. */
+import type { State } from '../api/reasons.ts';
 import type { Decision } from './decide/decision.ts';
 import type { ReconcileResult } from './result.ts';
 
 export interface RequeueInput {
-  readonly decision: Pick<Decision, 'requeue' | 'transitional'>;
+  readonly decision: Pick<Decision, 'state' | 'requeue' | 'transitional'>;
   readonly actionWrites: number;
   readonly statusWrites: number;
   readonly annotationWrites: number;
@@ -14,11 +15,8 @@ export interface RequeueInput {
   readonly wakesForTenants: boolean;
   /** True if the reconcile took the objects that the Mysql owns from the cache. */
   readonly usedCache: boolean;
-  /**
-   * True if another version of the operator has taken over the Mysql, and no repair is in progress. Requeues
-   * would then make the two overwrite each other's pod template until this process ends.
-   */
-  readonly yieldsToSuccessor?: boolean | undefined;
+  /** True if a reconciler of another operator version has taken over the Mysql from this one. */
+  readonly isSuperseded?: boolean | undefined;
 }
 
 /**
@@ -35,6 +33,13 @@ export interface RequeuePlan {
   readonly pollsMembers: boolean;
   readonly cache: CacheUpdate;
 }
+
+/**
+ * The states of a Mysql in which a superseded reconciler stops its requeues, so that the two operator
+ * versions do not keep overwriting each other's pod template. In other states it goes on with the repair,
+ * because the newly installed reconciler also counts as superseded if an event has started the old one later.
+ */
+const NEEDS_NO_REPAIR: ReadonlySet<State> = new Set(['Healthy', 'RollingOut']);
 
 export function planRequeue(input: RequeueInput): RequeuePlan {
   const { decision, actionWrites, statusWrites, hasPendingTenants } = input;
@@ -53,7 +58,7 @@ export function planRequeue(input: RequeueInput): RequeuePlan {
     // After a reconcile that used cached objects, run another, so that convergence is confirmed with objects
     // from the API server.
     input.usedCache;
-  const again = isWanted && !input.yieldsToSuccessor;
+  const again = isWanted && !(input.isSuperseded && NEEDS_NO_REPAIR.has(decision.state));
   // Requeue urgently while a client waits for the Mysql to wake. That is needless if the reconcile only waits
   // for a pod, whose own event triggers the next reconcile sooner.
   const isUrgent = isClientWaiting && (pollsMembers || hasProgressed);

@@ -58,7 +58,7 @@ export function crashEvents(
   status: MysqlStatus,
 ): EventToRecord[] {
   // A standalone Mysql runs without Group Replication, so the advice on large commits does not apply to it.
-  // The Mysql's status says whether it is standalone. The crashed server may be unable to answer a query.
+  // Read that mode from the Mysql's status, because the crashed server may be unable to answer a query.
   const isStandalone = status.bootstrap?.standalone;
   return (status.crashes ?? []).flatMap(({ name, count, lastTime, lastReason }) => {
     if (mysql.status?.crashes?.some((before) => before.name === name && before.count === count)) return [];

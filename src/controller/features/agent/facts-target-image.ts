@@ -15,7 +15,10 @@ export interface AgentRelease {
    * image.
    */
   readonly image: string | undefined;
-  /** True if a process of another version, which started later than this one, has taken over the Mysql. */
+  /**
+   * True if status.agent was recently written by a reconciler of another operator version that started later
+   * than this one. That happens while two versions overlap during an upgrade or a rollback.
+   */
   readonly isSuperseded?: true;
 }
 
