@@ -443,6 +443,28 @@ spec:
                       minimum: 0
                       maximum: 86400
                       description: 'How long sessions on a secondary or a follower may hold up a replicated transaction with their locks. Then they are ended. On a newly elected primary they are ended at once. Default: 30.'
+                rowComparison:
+                  type: object
+                  description: >-
+                    The standing comparison of the members' rows. In a group, it compares the tables that were written, without row locks. A
+                    change restarts nothing.
+                  properties:
+                    timePercent:
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 100
+                      description: 'The share of the time in which one session on each member reads for the comparison. 0 turns it off. Default: 3.'
+                    acceptedTables:
+                      type: array
+                      maxItems: 100
+                      description: >-
+                        Tables that may differ between the members, each as `database.table`. They are not compared, so a failover or a restore
+                        may change their rows. Backups are then taken from the primary.
+                      items:
+                        type: string
+                        maxLength: 270
+                        pattern: '^.+\..+$'
                 transactionGracePeriodSeconds:
                   type: integer
                   format: int32
@@ -1462,6 +1484,56 @@ spec:
                       description: Members that were scaled away during the last comparison and have a volume. They are compared when they return.
                       items: { type: string }
                     backupAfter: { type: string, format: date-time, description: A backup from before this time may lack the unlogged writes. }
+                rowComparison:
+                  type: object
+                  description: The results of the standing comparison of the members' rows.
+                  properties:
+                    equalUntil:
+                      type: string
+                      format: date-time
+                      description: >-
+                        All tables were found equal on all members, with the writes up to this time. It advances only after writes, at most
+                        every ten minutes and at least with the hourly reconcile.
+                    notCompared: { type: string, description: "Why a table, or all of them, could not be compared in several attempts." }
+                    differences:
+                      type: array
+                      description: Members whose rows differ.
+                      items:
+                        type: object
+                        required: [name, from, tables, uuid]
+                        properties:
+                          name: { type: string, description: Pod name. }
+                          from: { type: string, description: The primary with which the member was compared. }
+                          tables: { type: string, description: "The first tables that differ, each with a column if one is known." }
+                          uuid: { type: string, description: Internal. The member's server_uuid. A new volume invalidates the entry. }
+                          clonedAt: { type: integer, format: int64, description: "Internal. When the member was last cloned, in milliseconds since the epoch. A later clone invalidates the entry." }
+                    divergences:
+                      type: array
+                      description: >-
+                        The periods in which a secondary had other rows or could not apply a transaction, oldest first. A restore to a time
+                        between `since` and `exactFrom` may fail or have other rows. An entry stays for seven days, and while the recovery window
+                        includes it.
+                      items:
+                        type: object
+                        required: [foundAt, causes]
+                        properties:
+                          since: { type: string, format: date-time, description: The last time at which the members were known to be equal. Absent if they never were. }
+                          foundAt: { type: string, format: date-time, description: When the operator learned of it. }
+                          repairedAt: { type: string, format: date-time, description: When no member differed or was stopped any more. }
+                          exactFrom: { type: string, format: date-time, description: The time of the first backup after the repair. }
+                          causes: { type: array, description: "Up to ten tables, or the number of an error that names no table.", items: { type: string } }
+                          repeats: { type: boolean, description: "True for the third divergence with one cause within seven days, or the tenth with any. It starts no backup, and no clone of a working member." }
+                          members:
+                            type: array
+                            description: Internal. The affected members of the last divergence.
+                            items:
+                              type: object
+                              required: [name, uuid]
+                              properties:
+                                name: { type: string, description: Pod name. }
+                                uuid: { type: string, description: Internal. The member's server_uuid. }
+                                clonedAt: { type: integer, format: int64, description: "Internal. When the member was last cloned, in milliseconds since the epoch." }
+                                gtid: { type: string, description: The transaction that the member could not apply. }
                 classicHashingUses:
                   type: array
                   description: >-

@@ -52,6 +52,9 @@ spec:
         - name: restore_differing_tables
           help: Tables in which a restore differed from the live data, until a comparison holds
           each: { type: Gauge, gauge: { path: [status, backup, difference, count], nilIsZero: true } }
+        - name: rows_equal_until
+          help: Up to when all tables were found equal on all members of a group; 0 if never
+          each: { type: Gauge, gauge: { path: [status, rowComparison, equalUntil], nilIsZero: true } }
         - name: member_lag_seconds
           help: How far a secondary is behind, rounded down as in status.members[].lagSeconds; 0 for any other member
           each:

@@ -32,6 +32,7 @@ import { tlsPort } from './adapters/reload-tls-certificate.ts';
 import { roleLabelsPort } from './adapters/role-label-requests.ts';
 import type { PodContext } from './adapters/shared-dependencies.ts';
 import { stallPort } from './adapters/stalled-group.ts';
+import { rowComparisonPort } from './adapters/standing-comparison.ts';
 import { archivePort, archiveTiming } from './adapters/storage/call-archiver.ts';
 import { storagePort, storageTiming } from './adapters/storage/measure-volume-and-purge.ts';
 import { queryLogsPort } from './adapters/storage/rotate-query-logs.ts';
@@ -53,6 +54,7 @@ import { closingStaleReaders } from './tasks/applier/disconnect-stale-readers.ts
 import { watchingApplier } from './tasks/applier/monitor-lag-and-unblock.ts';
 import { checkingTimeZonesLoaded } from './tasks/check-time-zones-loaded.ts';
 import { closingSessions } from './tasks/close-sessions-on-demotion.ts';
+import { comparingWrittenTables } from './tasks/comparison/schedule-rounds.ts';
 import { applyingConfig } from './tasks/config/apply-on-change.ts';
 import { watchingSettings } from './tasks/config/notify-on-set-global.ts';
 import { managingEvents } from './tasks/events/keep-scheduled-events-on-primary.ts';
@@ -140,6 +142,7 @@ export function agentTasksOf(context: Context, publisher: Publisher, pod: PodCon
     awaitsRestart: skipDuringTakeover(reportingAwaitedRestart(context, awaitingRestartPort(pod))),
     signs: evidence.task,
     comparison: skipDuringTakeover(comparingMembers(context, memberComparisonPort(pod))),
+    rows: comparingWrittenTables(context, rowComparisonPort(pod)),
     idle: watchingIdle(context, idlePort(pod)),
     follow: skipDuringTakeover(schedulingReplicationChecks(context, followPort(pod))),
     tenants: skipDuringTakeover(lockingTenants(context, tenantsPort(pod))),

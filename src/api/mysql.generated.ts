@@ -430,6 +430,21 @@ maxLagSeconds?: number
 applierGracePeriodSeconds?: number
 }
 /**
+ * The standing comparison of the members' rows. In a group, it compares the tables that were written, without row locks. A change restarts nothing.
+ */
+rowComparison?: {
+/**
+ * The share of the time in which one session on each member reads for the comparison. 0 turns it off. Default: 3.
+ */
+timePercent?: number
+/**
+ * Tables that may differ between the members, each as `database.table`. They are not compared, so a failover or a restore may change their rows. Backups are then taken from the primary.
+ * 
+ * @maxItems 100
+ */
+acceptedTables?: string[]
+}
+/**
  * How old a transaction, statement or table lock may get while it delays a planned change of the primary. Its session is then ended. Other sessions keep writing meanwhile, and DDL that has begun by then may finish. A terminating pod waits 30 s at most. Default: 30.
  */
 transactionGracePeriodSeconds?: number
@@ -1940,6 +1955,94 @@ leftOut?: string[]
  * A backup from before this time may lack the unlogged writes.
  */
 backupAfter?: string
+}
+/**
+ * The results of the standing comparison of the members' rows.
+ */
+rowComparison?: {
+/**
+ * All tables were found equal on all members, with the writes up to this time. It advances only after writes, at most every ten minutes and at least with the hourly reconcile.
+ */
+equalUntil?: string
+/**
+ * Why a table, or all of them, could not be compared in several attempts.
+ */
+notCompared?: string
+/**
+ * Members whose rows differ.
+ */
+differences?: {
+/**
+ * Pod name.
+ */
+name: string
+/**
+ * The primary with which the member was compared.
+ */
+from: string
+/**
+ * The first tables that differ, each with a column if one is known.
+ */
+tables: string
+/**
+ * Internal. The member's server_uuid. A new volume invalidates the entry.
+ */
+uuid: string
+/**
+ * Internal. When the member was last cloned, in milliseconds since the epoch. A later clone invalidates the entry.
+ */
+clonedAt?: number
+}[]
+/**
+ * The periods in which a secondary had other rows or could not apply a transaction, oldest first. A restore to a time between `since` and `exactFrom` may fail or have other rows. An entry stays for seven days, and while the recovery window includes it.
+ */
+divergences?: {
+/**
+ * The last time at which the members were known to be equal. Absent if they never were.
+ */
+since?: string
+/**
+ * When the operator learned of it.
+ */
+foundAt: string
+/**
+ * When no member differed or was stopped any more.
+ */
+repairedAt?: string
+/**
+ * The time of the first backup after the repair.
+ */
+exactFrom?: string
+/**
+ * Up to ten tables, or the number of an error that names no table.
+ */
+causes: string[]
+/**
+ * True for the third divergence with one cause within seven days, or the tenth with any. It starts no backup, and no clone of a working member.
+ */
+repeats?: boolean
+/**
+ * Internal. The affected members of the last divergence.
+ */
+members?: {
+/**
+ * Pod name.
+ */
+name: string
+/**
+ * Internal. The member's server_uuid.
+ */
+uuid: string
+/**
+ * Internal. When the member was last cloned, in milliseconds since the epoch.
+ */
+clonedAt?: number
+/**
+ * The transaction that the member could not apply.
+ */
+gtid?: string
+}[]
+}[]
 }
 /**
  * Up to ten columns, indexes and checks that use MD5() or SHA1(). While there are any, an upgrade to MySQL 9.6 or later is refused. Set from MySQL 8.4 on.

@@ -117,6 +117,8 @@ export const CONDITIONS = {
       BackupOutdated: 'a replay of the binary log would not reproduce a change since the last backup',
       UnloggedWrites:
         'a setting or a session keeps writes out of the binary log, or from being replayed as they were made',
+      MembersDiffer:
+        'a secondary has other rows than the primary, or cannot apply a transaction, so a replay of the binary log may go wrong too',
       VersionChanged: 'the last backup is of another MySQL series than the members or `spec.image`',
       VolumeTooSmall: 'the last backup and the binary log since exceed `spec.storage.size`',
       RestoreDiffers: 'a verification found that the restored rows differ from the live data',

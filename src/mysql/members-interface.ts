@@ -92,6 +92,8 @@ export interface ApplierError {
   readonly errno: number;
   /** The GTID of the transaction that failed, or '' if the server reports none. */
   readonly gtid: string;
+  /** The table whose row event failed, as `database.table`. Other errors name no table. */
+  readonly table?: string;
 }
 
 /**

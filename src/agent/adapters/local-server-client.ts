@@ -86,6 +86,7 @@ export class LocalServer implements Sql, StatusPort, PublishPort {
       total: standalone ? 1 : Number(row?.total ?? 0),
       unreachable: Number(row?.unreachable ?? 0),
       hasOnlinePeer: Number(row?.peers) > 0,
+      onlinePeers: Number(row?.peers ?? 0),
       standalone,
       isTakingOver,
       version: row ? this.version : '',

@@ -23,6 +23,8 @@ export interface Status {
   readonly unreachable: number;
   /** True if another member in this server's group view is ONLINE. */
   readonly hasOnlinePeer?: boolean;
+  /** The number of other members that are ONLINE in this server's group view. */
+  readonly onlinePeers?: number;
   readonly standalone: boolean;
   /** True if this member has been elected primary, but has not applied its backlog yet. */
   readonly isTakingOver?: boolean;

@@ -70,7 +70,10 @@ export function chooseDonors(replies: readonly DonorReply[]): DonorChoice {
   const settings = (primary ?? online[0])?.settings;
   // While the members are being compared, or are known to differ, only the primary is certain to have the
   // rows that clients see.
-  const mayDiffer = primary && online.some(({ report }) => readValue(report.agent, 'member_comparison'));
+  const mayDiffer =
+    primary &&
+    (online.some(({ report }) => readValue(report.agent, 'member_comparison')) ||
+      members.some(({ report }) => showsDifference(report)));
   const alike = (mayDiffer ? [primary] : online)
     .filter(({ report }) => !provablyDiffer(tableDigest(report), wanted))
     .filter((member) => member.settings?.digest === settings?.digest);
@@ -92,6 +95,12 @@ export function chooseDonors(replies: readonly DonorReply[]): DonorChoice {
       ? `a member that wants to join goes first, as ${only.donor} can serve only one of the two`
       : undefined;
   return { donors, wait, ...(settings && { settings }) };
+}
+
+/** True if a member cannot apply a transaction, or its agent has found or accepts rows that differ. */
+function showsDifference({ applierError, agent }: SuccessfulReport): boolean {
+  const { acceptsTables, secondaries = [] } = readValue(agent, 'row_comparison') ?? {};
+  return applierError !== undefined || acceptsTables === true || secondaries.some(({ count }) => count > 0);
 }
 
 /**

@@ -52,3 +52,13 @@ export const AFTER_TOTAL_LOSS = 'docs/user/backup.md#all-volumes-are-lost';
  */
 export const READING_LOGS =
   'kubectl mysql slow-log and general-log print these logs from their default files.';
+
+/** Returns one sentence on the members whose rows differ from a primary's, with the tables. */
+export function describeRowDifferences(
+  differences: readonly { readonly name: string; readonly from: string; readonly tables: string }[],
+): string {
+  const lists = [...Map.groupBy(differences, ({ from, tables }) => `from ${from} in ${tables}`)].map(
+    ([what, members]) => `${names(members)} ${members.length === 1 ? 'differs' : 'differ'} ${what}`,
+  );
+  return `The members' rows differ: ${lists.join('; ')}.`;
+}

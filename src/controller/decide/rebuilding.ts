@@ -10,19 +10,23 @@ import { describeApplierError } from '../../mysql/group/applier-error.ts';
 import { isCloneUnderWay } from '../facts/clones-in-progress.ts';
 import { dataCopyIdOf, isDataCopyReplaced } from '../facts/differing-table-definitions.ts';
 import type { Facts } from '../facts/facts.ts';
+import { runningPods } from '../facts/finished-job-outcomes.ts';
 import { keepsFailingToApply } from '../facts/join-backoff.ts';
 import { isErrant, isResponding, type MemberView, type RespondingMember } from '../facts/member-view.ts';
 import {
   autoRebuildObstacle,
   canCloneFrom,
   cloneObstacle,
+  differenceRebuildObstacle,
   isRequestServed,
   lastRebuild,
   nextRebuildCount,
   type Rebuild,
   rebuildEndTime,
 } from '../facts/rebuild-eligibility.ts';
-import { describeMemberProblems } from './message-parts.ts';
+import type { Difference } from '../features/comparison/facts-differences.ts';
+import { openDivergence } from '../features/comparison/facts-divergences.ts';
+import { describeMemberProblems, describeRowDifferences } from './message-parts.ts';
 import type { Conclusion, Rule } from './rule-types.ts';
 
 /**
@@ -46,9 +50,34 @@ export function memberToRebuild(facts: Facts): RespondingMember | undefined {
   return (
     able.find((view) => isRequested(view, facts)) ??
     healable.find((view) => recordFor(view, facts) === lastRebuild(facts, view.name)) ??
-    healable[0]
+    healable[0] ??
+    differingToRebuild(able, facts)
   );
 }
+
+/**
+ * Returns a member that is to be rebuilt because its rows differ. One that is already outside the group goes
+ * first. Another leaves only while all others are ONLINE, and while no backup may occupy the donor.
+ */
+function differingToRebuild(able: readonly RespondingMember[], facts: Facts): RespondingMember | undefined {
+  const { comparison, memberViews, observed } = facts;
+  const due = able.filter(
+    (view) =>
+      comparison.differing.includes(view) &&
+      !view.report.applierError &&
+      !differenceRebuildObstacle(view, facts),
+  );
+  if (due.length === 0) return undefined;
+  const mayLeave =
+    memberViews.every(({ steady }) => steady) && runningPods(observed.jobs.pods, 'backup').length === 0;
+  return due.find(({ listed }) => !listed) ?? (mayLeave ? due[0] : undefined);
+}
+
+/** True if the status that is stored shows this member in the open divergence, and so counts its clone. */
+const isCounted = (view: MemberView, { observed }: Facts): boolean =>
+  openDivergence(observed.mysql.status?.rowComparison?.divergences)?.members?.some(
+    (one) => one.name === view.name && !isDataCopyReplaced(one, [view]),
+  ) ?? false;
 
 /**
  * Returns the status.rebuilds entry for a member whose applier has failed. The existing entry is reused if it
@@ -93,7 +122,7 @@ function isReturning(view: MemberView, facts: Facts): boolean {
  * recorded in the status, so that its backoff survives a crash of the reconciler.
  */
 export const rebuilding: Rule = (facts) => {
-  const { memberViews, primary, tables, unlogged } = facts;
+  const { memberViews, primary, tables, unlogged, comparison } = facts;
   const rebuilt = memberToRebuild(facts);
   if (!rebuilt || !primary?.member) return undefined;
   const others = memberViews.filter((view) => view !== rebuilt);
@@ -104,18 +133,23 @@ export const rebuilding: Rule = (facts) => {
   );
   const isNeeded = awaited.length > 0;
   const isTrying = record !== undefined && (rebuilt.listed || rebuilt.report.starting === true);
-  const isUnrecorded = !isUserRequest && record !== lastRebuild(facts, rebuilt.name);
+  const isUnrecorded =
+    !isUserRequest && (record ? record !== lastRebuild(facts, rebuilt.name) : !isCounted(rebuilt, facts));
   const isBusy = isCloneUnderWay(facts) || isTrying || isUnrecorded;
   const soFar = rebuilt.progress ? ` (${rebuilt.progress})` : '';
-  const cause = record ? `${rebuilt.name} ${record.cause}. ` : '';
+  const { differences } = comparison;
   return {
-    state: tables.record || unlogged.differences.length > 0 ? 'TablesDiffer' : 'Joining',
-    message: `${cause}Rebuilding ${rebuilt.name} as a clone of ${primary.name}${soFar}${isNeeded ? ` once the other members are ONLINE: ${describeMemberProblems(awaited)}` : ''}.`,
+    state: tables.record || unlogged.differences.length + differences.length > 0 ? 'TablesDiffer' : 'Joining',
+    message: `${describeCause(differences, record)}Rebuilding ${rebuilt.name} as a clone of ${primary.name}${soFar}${isNeeded ? ` once the other members are ONLINE: ${describeMemberProblems(awaited)}` : ''}.`,
     transitional: true,
     actions: isNeeded || isBusy ? [] : [{ do: 'rebuild', member: rebuilt.member, donor: primary.member }],
     rebuilt: { name: rebuilt.name, record: isNeeded || isTrying ? undefined : record },
   };
 };
+
+const describeCause = (differences: readonly Difference[], record: Rebuild | undefined): string =>
+  (differences.length > 0 ? `${describeRowDifferences(differences)} ` : '') +
+  (record ? `${record.name} ${record.cause}. ` : '');
 
 /** Returns the new value of status.rebuilds. */
 export function rebuildsAfter({ observed, rebuildRequest }: Facts, { rebuilt }: Conclusion): Rebuild[] {

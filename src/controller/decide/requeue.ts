@@ -23,7 +23,7 @@ export function requeueOf(facts: Facts, decided: Decided, sessions?: SessionDefe
     when:
       sessions !== undefined || awaitsChange(facts, decided) || awaitsLock(facts) || hasRecoveringAgent(facts)
         ? 'always'
-        : makesBackupDue(facts) || changesUnlogged(facts) || changesPooler(facts)
+        : makesBackupDue(facts) || changesUnlogged(facts) || changesDivergences(facts) || changesPooler(facts)
           ? 'afterStatusWrite'
           : 'never',
     hasTimeout,
@@ -82,6 +82,10 @@ const makesBackupDue = ({ protection: { reason } }: Facts): boolean =>
  */
 const changesUnlogged = ({ unlogged, observed }: Facts): boolean =>
   !isDeepStrictEqual(unlogged.status, observed.mysql.status?.unloggedWrites);
+
+/** True if this reconcile records a divergence or its repair, for which the next one starts a backup. */
+const changesDivergences = ({ comparison, observed }: Facts): boolean =>
+  !isDeepStrictEqual(comparison.status?.divergences, observed.mysql.status?.rowComparison?.divergences);
 
 /**
  * True if this reconcile changes status.pooler. Another reconcile must follow, because the pooler's

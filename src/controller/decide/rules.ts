@@ -5,6 +5,7 @@
 
 import { failingAgents } from '../features/agent/decide-agent-failing-state.ts';
 import { restoring } from '../features/backup/decide-restoring.ts';
+import { holdingWhileRowsDiffer, reportingAcceptedDifferences } from '../features/comparison/decide.ts';
 import { following } from '../features/follow/decide.ts';
 import { applyingBacklog, replicaLagging } from '../features/lag/decide.ts';
 import { asleep, awake, fallingAsleep, startingToSleep, waking } from '../features/sleep/decide.ts';
@@ -179,12 +180,14 @@ export const rules: readonly Rule[] = [
   retryingClone,
   // Report a member that has transactions which the group lacks, and wait for the user.
   errant,
-  // Clone the primary into a member whose applier fails, or on request into one whose data differ.
+  // Clone the primary into a member whose applier fails or whose data differ, if that is safe or requested.
   rebuilding,
   // Report members whose tables differ from the primary's, and keep the current primary.
   tablesDiffer,
   // If writes may have bypassed the binary log, keep the current primary until the members' rows agree.
   holdingUntilCompared,
+  // If the standing comparison has found rows that differ, keep the current primary until that is repaired.
+  holdingWhileRowsDiffer,
   // If spec.primary names another member and the primary is too blocked to hand over, force the change.
   leavingBlockedPrimary,
   // If new members have no clone donor of their MySQL version, upgrade an existing member.
@@ -238,6 +241,8 @@ export const rules: readonly Rule[] = [
   unsafe,
   // Keep reporting that writes may have bypassed the binary log, even after the user has accepted that risk.
   reportingAcceptedUnloggedWrites,
+  // Keep reporting rows that differ, even after the user has let the primary move.
+  reportingAcceptedDifferences,
   // Report an agent that crashes, hangs or whose image cannot be pulled, with the remedy.
   failingAgents,
   // For a follower, report the state of replication, or what its promotion waits for.

@@ -54,8 +54,14 @@ const isSettled = ({ isSuspected, unread, status }: UnloggedWriteFacts, mysql: M
  * True if the annotation that accepts unlogged writes can be removed. The stored status must first stop
  * saying that members may differ, or it would block changes of the primary again.
  */
-export const canRemoveUnloggedAcceptance = ({ settings, unlogged, observed: { mysql } }: Facts): boolean =>
+export const canRemoveUnloggedAcceptance = ({
+  settings,
+  unlogged,
+  comparison,
+  observed: { mysql },
+}: Facts): boolean =>
   settings.isAccepted &&
+  comparison.differences.length === 0 &&
   !settings.membersMayDiffer &&
   !mysql.status?.settings?.membersMayDiffer &&
   isSettled(unlogged, mysql);

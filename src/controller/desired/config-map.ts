@@ -9,6 +9,10 @@ import { isArchived, type Mysql, specSize } from '../../api/mysql.ts';
 import { configMapName } from '../../api/object-names-labels-and-ports.ts';
 import { GRACE_PERIOD_KEY } from '../../mysql/activity/session-grace-period.ts';
 import { REPLICATION_KEY, replicationSettings } from '../../mysql/agent-protocol/replica-lag-codecs.ts';
+import {
+  ROW_COMPARISON_KEY,
+  rowComparisonSettings,
+} from '../../mysql/agent-protocol/row-comparison-codecs.ts';
 import { REPLICAS_KEY } from '../../mysql/config/follow-settings-codec.ts';
 import { initCnf, myCnf, storageSettings } from '../../mysql/config/my-cnf.ts';
 import { followConfigMapEntries } from '../features/follow/desired.ts';
@@ -63,6 +67,9 @@ export function configMap(
       ...(comparison && { 'member-comparison': comparison }),
       ...(gracePeriod !== undefined && { [GRACE_PERIOD_KEY]: `${gracePeriod}` }),
       ...(mysql.spec.replication && { [REPLICATION_KEY]: replicationSettings.write(mysql.spec.replication) }),
+      ...(mysql.spec.rowComparison && {
+        [ROW_COMPARISON_KEY]: rowComparisonSettings.write(mysql.spec.rowComparison),
+      }),
       'nudge-url': settings.notifyUrl,
       'archive-url': isArchived(mysql) ? settings.archiveUrl : '',
       storage: storageSettings(volume, mysql.spec.storage?.binlogPercent, mysql.spec.config),

@@ -21,6 +21,8 @@ import { type AgentRelease, agentReleaseOf } from '../features/agent/facts-targe
 import { type Archive, archiveOf } from '../features/backup/facts-binlog-archive.ts';
 import { type Protection, protectionOf } from '../features/backup/facts-protected-condition.ts';
 import { type Restore, restoreOf } from '../features/backup/facts-restore.ts';
+import { type ComparisonFacts, comparisonFactsOf } from '../features/comparison/facts.ts';
+import { protectionWithComparison } from '../features/comparison/facts-protection.ts';
 import { type Follow, followOf } from '../features/follow/facts.ts';
 import { type Pooler, poolerOf } from '../features/pooler/facts.ts';
 import {
@@ -132,6 +134,7 @@ export interface Facts {
   readonly agentRelease: AgentRelease;
   readonly tables: TableDefinitionFacts;
   readonly unlogged: UnloggedWriteFacts;
+  readonly comparison: ComparisonFacts;
   /** The members whose tables or rows are known to differ from the primary's. */
   readonly differing: readonly MemberView[];
   readonly settings: SettingsFacts;
@@ -218,9 +221,7 @@ function factsWith(live: Observed, requests: Requests): Facts {
   const tables = tableDefinitionFactsOf({ ...present, status });
   const settings = unsafeSettingsFactsOf(observed);
   const unlogged = unloggedWriteFactsOf({ ...present, observed, staying, claims, tables, settings });
-  const differing = [...tables.differing, ...unlogged.differing];
   const pendingJobs = pendingJobsOf(observed);
-  const donors = online.filter((view) => view.steady && !differing.includes(view));
   const acceptance = namesIn(openRequestValue(mysql, ANNOTATION.acceptDataLoss));
   const acceptedLosses = new Set([
     ...(acceptance ?? []).filter((name) => name !== LOST_SOURCE),
@@ -230,6 +231,19 @@ function factsWith(live: Observed, requests: Requests): Facts {
   const readOnly = spec.readOnly === true || (follow !== undefined && !follow.isPromoted);
   const written = knownWrittenGtids(observed, members, group && groupTransactions);
   const archive = archiveOf(observed, written, primary?.agent?.failure !== undefined);
+  const protection = protectionWithUnloggedWrites(unlogged, protectionOf(observed, written, archive));
+  const comparison = comparisonFactsOf({
+    ...present,
+    mysql,
+    at: observed.at,
+    staying,
+    unlogged,
+    tables,
+    settings,
+    backups: protection.status,
+  });
+  const differing = [...tables.differing, ...unlogged.differing, ...comparison.differing];
+  const donors = online.filter((view) => view.steady && !differing.includes(view));
   const drift = accountDriftOf(observed, primary, online);
   return {
     observed,
@@ -268,7 +282,7 @@ function factsWith(live: Observed, requests: Requests): Facts {
     claims,
     foreign: foreignObjects(observed),
     archive,
-    protection: protectionWithUnloggedWrites(unlogged, protectionOf(observed, written, archive)),
+    protection: protectionWithComparison(comparison, protection, mysql),
     certificate: certificateExpiryStatus(observed),
     storage: storageOf(
       observed,
@@ -277,6 +291,7 @@ function factsWith(live: Observed, requests: Requests): Facts {
     agentRelease: agentReleaseOf(observed),
     tables,
     unlogged,
+    comparison,
     differing,
     settings,
     restore: restoreOf(observed, pendingJobs),

@@ -8,10 +8,12 @@ import { readValue } from '../../mysql/agent-protocol/agent-published-values.ts'
 import { canClone, compareVersions } from '../../mysql/dialect-for-version.ts';
 import { isResourceError, showsExtraData } from '../../mysql/group/applier-error.ts';
 import { contains, parseGtidSet } from '../../mysql/gtid.ts';
+import { currentFindingsOn } from '../features/comparison/facts-differences.ts';
+import { isPrimaryKnownRight, mayHaveOnlyRightRows } from '../features/comparison/facts-primary-is-right.ts';
 import { isDataCopyReplaced } from './differing-table-definitions.ts';
 import type { Facts } from './facts.ts';
 import type { MemberView, RespondingMember } from './member-view.ts';
-import { harmOf } from './unsafe-settings.ts';
+import { canSeparateMembers } from './unsafe-settings.ts';
 
 export type Rebuild = NonNullable<MysqlStatus['rebuilds']>[number];
 
@@ -88,21 +90,47 @@ function lacksRoom(view: MemberView, primary: MemberView): boolean {
   return !!own && !!donor && own.bytes < (donor.bytes * (donor.usedPercent - donor.binlogPercent)) / 100;
 }
 
+const UNPROVEN_PRIMARY = 'the primary is not known to have the rows that clients saw';
+const MAY_HOLD_UNLOGGED = 'it may have the only copy of writes that bypassed the binary log';
+const NO_EVIDENCE = 'it has not reported whether writes have bypassed its binary log';
+const FAILING_PRIMARY = 'the volume of the primary fails';
+/** How soon a failed clone of a working member is tried again. Each attempt takes it out of the group. */
+const WORKING_MEMBER_RETRY_SECONDS = 3_600;
+
+/**
+ * Returns why a member whose rows the standing comparison has found to differ must not be rebuilt
+ * automatically, or undefined if it may be.
+ */
+export function differenceRebuildObstacle(view: RespondingMember, facts: Facts): string | undefined {
+  const { primary, comparison, unlogged } = facts;
+  const { agent, failedClone } = view.report;
+  if (mayHoldUnlogged(view, facts)) return MAY_HOLD_UNLOGGED;
+  if (!currentFindingsOn(view, primary)?.count || !isPrimaryKnownRight(view, facts)) return UNPROVEN_PRIMARY;
+  if (comparison.open?.repeats)
+    return 'the members have differed again after two repairs, so first change the statement or the column that causes it';
+  if (unlogged.unread.length > 0 || !readValue(agent, 'unlogged')) return NO_EVIDENCE;
+  if (primary?.blocker === 'DiskError') return FAILING_PRIMARY;
+  if (failedClone && failedClone.secondsAgo < WORKING_MEMBER_RETRY_SECONDS)
+    return `the last clone has failed (${failedClone.why}), and the next one waits for an hour`;
+  return cloneObstacle(view, facts);
+}
+
 /** Returns why a member whose applier fails must not be rebuilt automatically, or undefined if it may be. */
 export function autoRebuildObstacle(view: RespondingMember, facts: Facts): string | undefined {
   const { primary, at } = facts;
   const { applierError: error, unlogged, agent } = view.report;
   if (!error || isResourceError(error)) return 'its data is not the cause';
-  if (showsExtraData(error)) return 'the error shows that it has a row or an object which the primary lacked';
-  if (mayHoldUnlogged(view, facts)) return 'it may have the only copy of writes that bypassed the binary log';
+  if (showsExtraData(error) && !isPrimaryKnownRight(view, facts))
+    return `it may have a row or an object which the primary lacks, and ${UNPROVEN_PRIMARY}`;
+  if (mayHoldUnlogged(view, facts)) return MAY_HOLD_UNLOGGED;
+  if (mayHaveOnlyRightRows(view, facts)) return UNPROVEN_PRIMARY;
   // To rule out writes that bypassed the binary log, both the server and its agent must have reported. The
   // server shows the latest such writes, and the agent remembers those from before the server's last start.
-  if (typeof unlogged !== 'object' || !readValue(agent, 'unlogged'))
-    return 'it has not reported whether writes have bypassed its binary log';
+  if (typeof unlogged !== 'object' || !readValue(agent, 'unlogged')) return NO_EVIDENCE;
   // A clone omits the transactions that the primary has received but not yet applied.
   if (!contains(parseGtidSet(primary?.report?.executed ?? ''), view.transactions))
     return 'the primary has not applied all of its transactions';
-  if (primary?.blocker === 'DiskError') return 'the volume of the primary fails';
+  if (primary?.blocker === 'DiskError') return FAILING_PRIMARY;
   const last = lastRebuild(facts, view.name);
   if (!last || !isDataCopyReplaced(last, [view])) return undefined;
   const due = rebuildEndTime(last, view) + (BACKOFFS_MS[last.count - 1] ?? MAX_BACKOFF_MS);
@@ -115,13 +143,13 @@ export function autoRebuildObstacle(view: RespondingMember, facts: Facts): strin
  * True if the member may hold the only copy of unlogged writes. Evidence on any member other than the primary
  * counts, because this member may be a clone of that one.
  */
-function mayHoldUnlogged(view: MemberView, { unlogged, settings, differing, primary }: Facts): boolean {
-  const isUnexplained = differing.includes(view) && unlogged.signs.length === 0;
+function mayHoldUnlogged(view: MemberView, { unlogged, settings, tables, primary }: Facts): boolean {
+  const isUnexplained =
+    [...tables.differing, ...unlogged.differing].includes(view) && unlogged.signs.length === 0;
   return (
     isUnexplained ||
     unlogged.signs.some(({ member }) => member !== primary?.name) ||
     unlogged.differences.some(({ from }) => from !== primary?.name) ||
-    settings.membersMayDiffer !== undefined ||
-    settings.findings.some((finding) => harmOf(finding) === 'skipped')
+    canSeparateMembers(settings)
   );
 }

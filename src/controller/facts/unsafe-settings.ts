@@ -167,3 +167,7 @@ export function troubleWithSettings(
   const outdated = good && outdatedBySettingUntil(status?.unloggedUntil, good);
   return outdated && { reason: 'BackupOutdated', message: `${outdated.message} The next backup is due now.` };
 }
+
+/** True if a setting has kept writes out of the binary log, or lets a member skip writes. */
+export const canSeparateMembers = ({ membersMayDiffer, findings }: SettingsFacts): boolean =>
+  membersMayDiffer !== undefined || findings.some((finding) => harmOf(finding) === 'skipped');

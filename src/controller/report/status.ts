@@ -18,6 +18,7 @@ import type { Facts } from '../facts/facts.ts';
 import { initSqlStatus } from '../facts/init-sql-progress.ts';
 import { agentStatus } from '../features/agent/report.ts';
 import { backupStatus } from '../features/backup/report.ts';
+import { comparisonStatus } from '../features/comparison/report.ts';
 import { componentsStatus } from '../features/components/report.ts';
 import { followStatus } from '../features/follow/report.ts';
 import { poolerStatus } from '../features/pooler/report.ts';
@@ -95,6 +96,7 @@ const FRAGMENTS: readonly StatusFragment[] = [
   crashesStatus,
   agentStatus,
   backupStatus,
+  comparisonStatus,
   componentsStatus,
   followStatus,
   poolerStatus,

@@ -17,6 +17,7 @@ import { passwordWait } from './password-wait-codec.ts';
 import { comparison } from './promotion-comparison-codec.ts';
 import { endedBlockers, lag } from './replica-lag-codecs.ts';
 import { rootLogin } from './root-login-result-codec.ts';
+import { rowComparisonReport } from './row-comparison-codecs.ts';
 import { datedDefinitions, ddlCount, incompatible, rejected } from './table-check-codecs.ts';
 import { agentEvidence, comparisonReport } from './unlogged-writes-codecs.ts';
 import { binlogHoldReasonCodec, volumeUsage } from './volume-settings-and-usage-codecs.ts';
@@ -86,6 +87,8 @@ const CODECS = {
    */
   unlogged: agentEvidence,
   member_comparison: comparisonReport,
+  /** The findings of the standing comparison. Only the primary of a group publishes them. */
+  row_comparison: rowComparisonReport,
   /**
    * A human-readable list of the sessions that the agent has ended in order to hand over the primary role.
    */

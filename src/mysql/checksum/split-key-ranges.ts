@@ -26,7 +26,7 @@ const MAX_BYTES = 8 * 2 ** 20;
 /** The number of rows per range for a table without size statistics, such as one that was just loaded. */
 const CAUTIOUS_ROWS = 1_000;
 
-const rowsPerRange = ({ rows, bytes }: Table): number =>
+export const rowsPerRange = ({ rows, bytes }: Table): number =>
   rows > 0 && bytes > 0
     ? Math.max(10, Math.min(MAX_ROWS, Math.floor((MAX_BYTES * rows) / bytes)))
     : CAUTIOUS_ROWS;

@@ -1,7 +1,7 @@
 /**
  * Reads and classifies the error at which a member's applier or recovery has stopped. performance_schema
- * keeps it until the channel or the server restarts. The error's text is not read, because it quotes
- * statements and rows.
+ * keeps it until the channel or the server restarts. Only a table's name is taken from the error's text,
+ * which also quotes statements and rows.
  */
 
 import { contains, parseGtidSet } from '../gtid.ts';
@@ -14,9 +14,9 @@ import type { LastClone } from './clone-status-and-threshold.ts';
  * worker's error, but has its own when it cannot read the relay log.
  */
 const errorsQuery = (gtidColumn: string): string =>
-  `SELECT CHANNEL_NAME AS channel, LAST_ERROR_NUMBER AS errno, ${gtidColumn} AS gtid` +
+  `SELECT CHANNEL_NAME AS channel, LAST_ERROR_NUMBER AS errno, ${gtidColumn} AS gtid, LEFT(LAST_ERROR_MESSAGE, 600) AS text` +
   ' FROM performance_schema.replication_applier_status_by_worker WHERE LAST_ERROR_NUMBER <> 0' +
-  " UNION ALL SELECT CHANNEL_NAME, LAST_ERROR_NUMBER, ''" +
+  " UNION ALL SELECT CHANNEL_NAME, LAST_ERROR_NUMBER, '', ''" +
   ' FROM performance_schema.replication_applier_status_by_coordinator WHERE LAST_ERROR_NUMBER <> 0';
 
 /** ER_REPLICA_WORKER_STOPPED_PREVIOUS_THD_ERROR: the cause is in another worker. */
@@ -46,7 +46,11 @@ async function readApplierError(
   );
   const errors = rows
     .filter(({ channel }) => channel?.startsWith('group_replication_'))
-    .map(({ errno, gtid }) => ({ errno: Number(errno), gtid: gtid?.includes(':') ? gtid : '' }))
+    .map(({ errno, gtid, text }) => ({
+      errno: Number(errno),
+      gtid: gtid?.includes(':') ? gtid : '',
+      ...tableIn(text ?? ''),
+    }))
     .filter(({ errno }) => errno !== STOPPED_BY_OTHER_WORKER);
   const named = errors.filter(({ gtid }) => gtid);
   if (named.length === 0) return errors[0];
@@ -57,9 +61,22 @@ async function readApplierError(
     .sort((a, b) => a.gtid.length - b.gtid.length || a.gtid.localeCompare(b.gtid))[0];
 }
 
+/**
+ * Matches the table in the error of a row event. The pattern is anchored, so that it cannot match within a
+ * quoted statement or value.
+ */
+const FAILED_TABLE =
+  /^(?:Worker \d+ failed executing transaction '[^']*'[^;]*; )?(?:Could not execute \w+ event on table ([^;]+); |Column \d+ of table '([^']+)' cannot )/;
+
+export function tableIn(text: string): Pick<ApplierError, 'table'> {
+  const [, ofRows, ofColumn] = FAILED_TABLE.exec(text) ?? [];
+  const table = (ofRows ?? ofColumn)?.replace(/\p{C}/gu, '?');
+  return table ? { table } : {};
+}
+
 /** Describes an applier error in a phrase that follows the member's name in a message. */
-export const describeApplierError = ({ errno, gtid }: ApplierError): string =>
-  `cannot apply ${gtid || 'a transaction'} (error ${errno})`;
+export const describeApplierError = ({ errno, gtid, table }: ApplierError): string =>
+  `cannot apply ${gtid || 'a transaction'} (error ${errno}${table ? ` in ${table}` : ''})`;
 
 const RESOURCE_ERRORS: ReadonlySet<number> = new Set([
   ...[3, 1021, 1026, 1598, 1878], // A write has failed, or the disk is full.
@@ -82,5 +99,8 @@ const EXTRA_DATA_ERRORS: ReadonlySet<number> = new Set([
   1007, 1022, 1050, 1060, 1062, 1304, 1359, 1451, 1537, 1586,
 ]);
 
-/** True if the error shows that the member has data that the primary lacked when it ran the transaction. */
+/**
+ * True if the error suggests that the member has data that the primary lacked when it ran the transaction.
+ * MySQL also raises these errors on equal data, when it applies a statement differently than it ran it.
+ */
 export const showsExtraData = ({ errno }: ApplierError): boolean => EXTRA_DATA_ERRORS.has(errno);

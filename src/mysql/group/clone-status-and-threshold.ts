@@ -39,7 +39,10 @@ const COPIED =
   'SELECT LEAST(100, 100 * DATA DIV ESTIMATE) AS percent FROM performance_schema.clone_progress' +
   " WHERE STAGE = 'FILE COPY' AND ESTIMATE > 0";
 
-export async function lastClone({ server, dialect }: MemberSession): Promise<LastClone> {
+export async function lastClone({
+  server,
+  dialect,
+}: Pick<MemberSession, 'server' | 'dialect'>): Promise<LastClone> {
   const [clone] = dialect.clone ? await server.rows(dialect.clone) : [];
   if (!clone) return NONE;
   if (clone.state === 'Completed') return { ...NONE, completedAt: Number(clone.ended) * 1_000 };

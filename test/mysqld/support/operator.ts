@@ -73,6 +73,7 @@ export function operatorOf(
     settings: someSettings(),
   });
   let mounted = '';
+  let mountedSettings = '';
   const reconcileOnce = async (with_: ReconcileDependencies): Promise<ReconcileResult> => {
     const done = await reconcile(REF, with_, AbortSignal.timeout(30_000));
     cluster.settle();
@@ -80,6 +81,9 @@ export function operatorOf(
     const request = (config && textAt(config, 'data', 'member-comparison')) ?? '';
     if (request !== mounted) await Promise.all(pods.map((pod) => pod.requestComparison(request)));
     mounted = request;
+    const settings = (config && textAt(config, 'data', 'row-comparison')) ?? '';
+    if (settings !== mountedSettings) await Promise.all(pods.map((pod) => pod.setRowComparison(settings)));
+    mountedSettings = settings;
     return done;
   };
   const own = ports();

@@ -258,6 +258,10 @@ export class Pod {
     return this.#mount({ 'member-comparison': comparison });
   }
 
+  setRowComparison(settings: string): Promise<void> {
+    return this.#mount({ 'row-comparison': settings });
+  }
+
   async #mount(config: Readonly<Record<string, string>>): Promise<void> {
     for (const [name, text] of Object.entries(config)) {
       // Each file is renamed into place, so that the agent never reads half of it.

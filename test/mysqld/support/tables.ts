@@ -17,6 +17,7 @@ export async function quickGroup(
   machine: Machine,
   size: number,
   tickSeconds = 0.05,
+  variables: Readonly<Record<string, string>> = {},
 ): Promise<[Operator, ...Pod[]]> {
   const pods = await Promise.all(
     Array.from({ length: size }, async (_, ordinal) => {
@@ -27,6 +28,7 @@ export async function quickGroup(
         REJECTED_TICKS: '50',
         // On a busy machine, the table scan at a pod's shutdown can exceed the default timeout.
         FINAL_SCAN_SECONDS: '20',
+        ...variables,
       };
       pod.start();
       await answers(pod, 120);

@@ -12,6 +12,7 @@ import {
   type TablesComparison,
 } from '../../../mysql/checksum/compare-tables.ts';
 import { keepOutOfDigests } from '../../../mysql/checksum/prepare-session.ts';
+import { MAX_TABLES } from '../../../mysql/checksum/survey-writes.ts';
 import { shownTable } from '../../../mysql/sql/catalog.ts';
 import type { Row, Sql } from '../../../mysql/sql/queryable.ts';
 import { Session } from '../../../mysql/sql/session.ts';
@@ -27,8 +28,6 @@ const LOGIN_TIMEOUT_MS = 10_000;
  */
 const LOAD = 0.25;
 const MAX_NAMED = 5;
-/** The maximum number of tables to compare. The names of more tables would not fit into the agent's heap. */
-const MAX_TABLES = 20_000;
 
 const MEMBERS =
   'SELECT MEMBER_ID AS uuid, MEMBER_HOST AS host, MEMBER_PORT AS port, MEMBER_ROLE AS role FROM performance_schema.replication_group_members' +

@@ -7,6 +7,7 @@ import type { Mysql } from '../../../api/mysql.ts';
 import type { ArchiverStatus } from '../../../backup/status/archiver-status.ts';
 import { unsafeTransactionSince } from '../../../backup/status/unsafe-transaction-since-backup.ts';
 import { describeUnsafeTransaction } from '../../../mysql/binlog/unsafe-to-replay.ts';
+import { backupOutdatedByDivergence } from '../comparison/desired-backup.ts';
 import {
   backupOutdatedBySession,
   backupOutdatedBySetting,
@@ -50,6 +51,7 @@ const CAUSES: readonly Cause[] = [
   backupOutdatedBySession,
   unsafeTransaction,
   replaySettingsChanged,
+  backupOutdatedByDivergence,
 ];
 
 export const unreplayableChangeSinceBackup: Cause = (...known) =>

@@ -88,6 +88,7 @@ const REASONS_WITHOUT_FAILED_JOB: ReadonlySet<ProtectionReason> = new Set([
   'Gap',
   'BackupMissing',
   'BackupOutdated',
+  'MembersDiffer',
   'VolumeTooSmall',
   'TablesLeftOut',
 ]);

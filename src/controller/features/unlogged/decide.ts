@@ -7,7 +7,7 @@ import { readValue } from '../../../mysql/agent-protocol/agent-published-values.
 import { awaitingConfigValidation } from '../../decide/await-config-validation.ts';
 import { joining } from '../../decide/joining.ts';
 import { notWritable, storageDegraded } from '../../decide/member-cannot-commit.ts';
-import { names } from '../../decide/message-parts.ts';
+import { describeRowDifferences, names } from '../../decide/message-parts.ts';
 import { rollingOut } from '../../decide/rolling-out.ts';
 import { type Conclusion, firstOf, type Rule } from '../../decide/rule-types.ts';
 import { rebuildAdvice } from '../../decide/tables-differ.ts';
@@ -130,12 +130,9 @@ function nextStep({ name, unlogged, members, agentRelease }: Facts): Conclusion 
 
 function differ(facts: Facts, hold: readonly string[], absent: Conclusion | undefined): Conclusion {
   const { differences, signs, deferredUntil } = facts.unlogged;
-  const lists = [...Map.groupBy(differences, ({ from, tables }) => `from ${from} in ${tables}`)].map(
-    ([what, members]) => `${names(members)} ${members.length === 1 ? 'differs' : 'differ'} ${what}`,
-  );
   const { sentence, ...candidate } = remedyFor(facts);
   const sentences = [
-    `The members' rows differ: ${lists.join('; ')}.`,
+    describeRowDifferences(differences),
     ...(signs.length > 0 ? [`Before that, ${describeEvidence(signs)}.`] : []),
     ...(deferredUntil ? [deferralMessage(deferredUntil)] : []),
     ...hold,

@@ -1,0 +1,177 @@
+/**
+ * Tracks which tables must be compared with one set of secondaries, whose turn it is, and up to when each was
+ * found equal. Times are in milliseconds since the epoch.
+ */
+import type { Cursor, RangeResult } from '../../../mysql/checksum/compare-unlocked.ts';
+import type { Survey, SurveyedTable } from '../../../mysql/checksum/survey-writes.ts';
+import { groupBy } from '../../../util/group-by.ts';
+
+/** One pass over a table, from its first range to its last. */
+export interface Scan {
+  /** The time of the last survey before the scan began. The scan covers all writes until then. */
+  readonly since: number;
+  cursor?: Cursor | undefined;
+  /** The uuids of the secondaries that were found to differ in this scan. */
+  readonly differing: Set<string>;
+  doubt?: string | undefined;
+  /** How often the range at the cursor has failed to be read. */
+  failures?: number;
+}
+
+export interface TrackedTable {
+  readonly key: string;
+  surveyed: SurveyedTable;
+  /** True if the table has changed since its last scan began, or has had none. */
+  isDue: boolean;
+  scan?: Scan | undefined;
+  /** The result of the last finished scan. */
+  outcome?: 'equal' | 'different' | 'undecided';
+  /** The number of consecutive scans that were undecided, and the reason for the last one. */
+  doubts?: { readonly count: number; readonly why: string } | undefined;
+  equalUntil: number | undefined;
+}
+
+/** The number of attempts before an obstacle counts. Most are brief, such as DDL or replica lag. */
+export const ATTEMPTS = 3;
+
+/** Adds the tables that cascades reach from these, because InnoDB does not count a cascade as a write. */
+function withChildren(keys: Set<string>, cascades: Survey['cascades']): ReadonlySet<string> {
+  const children = groupBy(cascades, ([parent]) => parent);
+  // The loop also visits the keys that it adds.
+  for (const key of keys) for (const [, child] of children.get(key) ?? []) keys.add(child);
+  return keys;
+}
+
+export class DueTables {
+  readonly #tables = new Map<string, TrackedTable>();
+  /**
+   * The tables that wait for a turn: those after DDL, those that were written, and those that were never
+   * compared. The queues take turns, so that neither busy tables nor the first pass starve the others.
+   */
+  readonly #queues = {
+    altered: new Set<TrackedTable>(),
+    written: new Set<TrackedTable>(),
+    unseen: new Set<TrackedTable>(),
+  };
+  /** The keys of the first survey's tables that have not had a whole scan yet. */
+  #uncovered = new Set<string>();
+  #turn = 0;
+  #surveyedAt: number | undefined;
+
+  get all(): Iterable<TrackedTable> {
+    return this.#tables.values();
+  }
+
+  has(key: string): boolean {
+    return this.#tables.has(key);
+  }
+
+  /** True once each table has had a whole scan. It stays true when tables are created or altered later. */
+  get isCovered(): boolean {
+    return this.#surveyedAt !== undefined && this.#uncovered.size === 0;
+  }
+
+  get size(): number {
+    return this.#tables.size;
+  }
+
+  /** The time up to which all tables were found equal, or undefined if some table never was. */
+  get equalUntil(): number | undefined {
+    let earliest = this.#surveyedAt;
+    for (const { equalUntil } of this.all) {
+      if (equalUntil === undefined || earliest === undefined) return undefined;
+      earliest = Math.min(earliest, equalUntil);
+    }
+    return earliest;
+  }
+
+  /** Takes in a survey that began at the time `at`, and queues the tables that have changed. */
+  update({ tables, cascades }: Pick<Survey, 'tables' | 'cascades'>, at: number): void {
+    if (this.#surveyedAt === undefined) this.#uncovered = new Set(tables.keys());
+    this.#uncovered = this.#uncovered.intersection(tables);
+    const { written, renewed } = this.#takeChanges(tables);
+    const changed = withChildren(written.union(renewed), cascades);
+    for (const table of this.all) {
+      if (renewed.has(table.key)) continue;
+      if (changed.has(table.key) || (table.outcome === 'undecided' && !table.scan)) this.#markDue(table);
+      else if (!table.isDue && !table.scan && table.outcome === 'equal') table.equalUntil = at;
+    }
+    this.#surveyedAt = at;
+  }
+
+  /** Returns the table whose turn it is, with its scan. The caller compares one range and calls `record`. */
+  next(): (TrackedTable & { scan: Scan }) | undefined {
+    const queues = Object.values(this.#queues).filter(({ size }) => size > 0);
+    const [table] = queues[this.#turn % queues.length] ?? [];
+    if (!table) return undefined;
+    if (!table.scan) table.isDue = false;
+    return Object.assign(table, {
+      scan: table.scan ?? { since: this.#surveyedAt ?? 0, differing: new Set() },
+    });
+  }
+
+  /**
+   * Records the result of one range, and moves the table to the end of its queue unless its scan is over. A
+   * range that fails is tried again, so that a brief lock does not waste the scan of a large table.
+   */
+  record(table: TrackedTable, scan: Scan, { next, differing, doubt, hasFailed }: RangeResult<string>): void {
+    this.#turn += 1;
+    const queue = this.#dequeue(table);
+    scan.failures = hasFailed ? (scan.failures ?? 0) + 1 : 0;
+    if (hasFailed && scan.failures < ATTEMPTS) return void queue?.add(table);
+    for (const uuid of differing.keys()) scan.differing.add(uuid);
+    scan.doubt ??= doubt;
+    scan.cursor = next;
+    if (next) return void queue?.add(table);
+    table.scan = undefined;
+    this.#uncovered.delete(table.key);
+    table.outcome = scan.doubt ? 'undecided' : scan.differing.size > 0 ? 'different' : 'equal';
+    table.doubts = scan.doubt ? { count: (table.doubts?.count ?? 0) + 1, why: scan.doubt } : undefined;
+    if (table.outcome === 'equal') table.equalUntil = table.isDue ? scan.since : this.#surveyedAt;
+    if (table.isDue) this.#queues.written.add(table);
+  }
+
+  /** Stores the surveyed tables. Returns the keys of the written ones, and of the new or altered ones. */
+  #takeChanges(tables: Survey['tables']): { written: Set<string>; renewed: Set<string> } {
+    // A new or altered table may hold the rows of any other, so it is only as certain as all of them.
+    const inherited = this.equalUntil;
+    for (const table of this.all) if (!tables.has(table.key)) this.#forget(table);
+    const written = new Set<string>();
+    const renewed = new Set<string>();
+    for (const [key, surveyed] of tables) {
+      const known = this.#tables.get(key);
+      if (known?.surveyed.definition !== surveyed.definition) {
+        this.#renew(key, surveyed, inherited);
+        renewed.add(key);
+      } else if (known.surveyed.writes !== surveyed.writes) {
+        known.surveyed = surveyed;
+        written.add(key);
+      }
+    }
+    return { written, renewed };
+  }
+
+  #renew(key: string, surveyed: SurveyedTable, equalUntil: number | undefined): void {
+    const known = this.#tables.get(key);
+    if (known) this.#forget(known);
+    const table = { key, surveyed, isDue: true, equalUntil };
+    this.#tables.set(key, table);
+    this.#queues[known ? 'altered' : 'unseen'].add(table);
+  }
+
+  #markDue(table: TrackedTable): void {
+    table.isDue = true;
+    if (this.#queues.altered.has(table)) return;
+    this.#queues.unseen.delete(table);
+    this.#queues.written.add(table);
+  }
+
+  #forget(table: TrackedTable): void {
+    this.#dequeue(table);
+    this.#tables.delete(table.key);
+  }
+
+  #dequeue(table: TrackedTable): Set<TrackedTable> | undefined {
+    return Object.values(this.#queues).find((queue) => queue.delete(table));
+  }
+}

@@ -1,0 +1,287 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { DOWN, PRIMARY, SECONDARY, STANDALONE, TaskRun } from '../../../../test/support/agent.ts';
+import type { RowComparisonSettings } from '../../../mysql/agent-protocol/row-comparison-codecs.ts';
+import type { Context, Status } from '../task-types.ts';
+import type { Secondary } from './findings.ts';
+import { comparingWrittenTables } from './schedule-rounds.ts';
+import type { GroupSessions } from './standing-comparison.ts';
+
+interface FakeTable {
+  ranges: number;
+  writes: number;
+  definition: number;
+  /** The secondaries that differ in the table's last range. */
+  differsOn?: string[];
+  /** The number of reads that are going to fail. */
+  failures?: number;
+}
+
+/** A group whose tables are only counters. Reading one range takes `rangeMs`. */
+class FakeGroup {
+  readonly tables = new Map<string, FakeTable>();
+  readonly reads: string[] = [];
+  readonly run = new TaskRun((context) =>
+    comparingWrittenTables(context, {
+      settings: () => (this.settings ? JSON.stringify(this.settings) : ''),
+      isSuperseded: () => this.isSuperseded,
+      executed: async () => `${this.executed}`,
+      open: async (signal) => this.#open(context, signal),
+    }),
+  );
+  cascades: [string, string][] = [];
+  secondaries: Secondary[] = [{ uuid: 'b' }, { uuid: 'c' }];
+  settings: RowComparisonSettings | undefined;
+  isSuperseded = false;
+  refusal: string | undefined;
+  executed = 0;
+  logins = 0;
+  rangeMs = 1;
+
+  constructor(tables: Record<string, number>) {
+    for (const [name, ranges] of Object.entries(tables))
+      this.tables.set(name, { ranges, writes: 0, definition: 0 });
+  }
+
+  write(name: string, change: Partial<FakeTable> = {}): void {
+    const table = this.tables.get(name) ?? { ranges: 1, writes: 0, definition: 0 };
+    this.tables.set(name, { ...table, writes: table.writes + 1, ...change });
+    this.executed += 1;
+  }
+
+  /** Lets time pass, and returns the tables that were read meanwhile, once for each range. */
+  async after(seconds: number, status: Status = PRIMARY): Promise<string[]> {
+    await this.run.ticks(seconds, { ...status, onlinePeers: this.secondaries.length });
+    return this.reads.splice(0);
+  }
+
+  get report() {
+    return this.run.publisher.published('row_comparison');
+  }
+
+  on(uuid: string) {
+    return this.report?.secondaries.find((one) => one.uuid === uuid);
+  }
+
+  #open({ clock }: Context, signal: AbortSignal): GroupSessions {
+    if (this.refusal) throw new Error(this.refusal);
+    this.logins += 1;
+    let work = 0;
+    return {
+      secondaries: this.secondaries,
+      survey: async () => ({
+        executed: `${this.executed}`,
+        cascades: this.cascades,
+        tables: new Map(
+          [...this.tables].map(([name, { definition, writes }]) => [
+            name,
+            { schema: 'app', name, definition: `${definition}`, writes: `${writes}` },
+          ]),
+        ),
+      }),
+      compare: async ({ name }, cursor, uuids) => {
+        await clock.sleep(this.rangeMs, signal);
+        work += this.rangeMs;
+        this.reads.push(name);
+        const table = this.tables.get(name) ?? assert.fail(name);
+        if (table.failures && table.failures--)
+          return { differing: new Map(), doubt: 'it is locked', hasFailed: true };
+        const done = Number(cursor?.key ?? 0) + 1;
+        if (done < table.ranges) return { differing: new Map(), next: { key: `${done}`, after: [] } };
+        return {
+          differing: new Map(
+            uuids.filter((uuid) => table.differsOn?.includes(uuid)).map((uuid) => [uuid, 'v']),
+          ),
+        };
+      },
+      takeWork() {
+        const done = work;
+        work = 0;
+        return done;
+      },
+      [Symbol.dispose]: () => undefined,
+    };
+  }
+}
+
+async function aComparedGroup(tables: Record<string, number> = { t: 1, u: 1 }): Promise<FakeGroup> {
+  const group = new FakeGroup(tables);
+  await group.after(10);
+  return group;
+}
+
+test('a new primary compares all tables once, and an idle one then opens no session and notifies nobody', async () => {
+  const group = new FakeGroup({ t: 2, u: 1 });
+  assert.deepEqual(await group.after(10), ['t', 'u', 't']);
+  const before = [group.logins, group.run.publisher.changeCount, group.report];
+  assert.deepEqual(await group.after(600), []);
+  assert.deepEqual([group.logins, group.run.publisher.changeCount, group.report], before);
+});
+
+test('only written tables and those that their cascades reach are compared, and equal rows notify nobody', async () => {
+  const group = await aComparedGroup({ parent: 1, child: 1, grandchild: 1, other: 1 });
+  group.cascades = [
+    ['child', 'grandchild'],
+    ['parent', 'child'],
+    ['child', 'child'],
+  ];
+  const { changeCount } = group.run.publisher;
+  const writtenAt = group.run.time.now;
+  group.write('parent');
+  assert.deepEqual(await group.after(30), ['parent', 'child', 'grandchild']);
+  assert.ok((group.on('b')?.equalUntil ?? 0) >= writtenAt);
+  assert.equal(group.run.publisher.changeCount, changeCount);
+});
+
+test('a secondary and a standalone member compare nothing, and neither does a share of 0', async () => {
+  for (const status of [SECONDARY, STANDALONE])
+    assert.deepEqual(await new FakeGroup({ t: 1 }).after(30, status), []);
+  const group = Object.assign(new FakeGroup({ t: 1 }), { settings: { timePercent: 0 } });
+  assert.deepEqual([await group.after(30), group.logins], [[], 0]);
+  Object.assign(group, { settings: { timePercent: 1 } });
+  assert.deepEqual(await group.after(10), ['t']);
+});
+
+for (const timePercent of [undefined, 20])
+  test(`the comparison reads for its share of the time, with timePercent ${timePercent}`, async () => {
+    const group = Object.assign(new FakeGroup({ huge: 1e6 }), {
+      rangeMs: 100,
+      settings: timePercent && { timePercent },
+    });
+    await group.after(120);
+    assert.equal(Math.round((await group.after(300)).length / 30), timePercent ?? 3);
+  });
+
+test('a huge table delays neither a written table nor an altered one, and holds back the time up to which all are equal', async () => {
+  const group = await aComparedGroup({ huge: 1, t: 1, u: 1 });
+  group.rangeMs = 100;
+  group.write('huge', { ranges: 1e6 });
+  await group.after(120);
+  const equalUntil = group.on('b')?.equalUntil;
+  group.write('t');
+  group.write('u', { definition: 1 });
+  assert.deepEqual(new Set(await group.after(40)), new Set(['huge', 't', 'u']));
+  assert.equal(group.on('b')?.equalUntil, equalUntil);
+});
+
+test('a table that is written all the time does not starve the first pass', async () => {
+  const group = Object.assign(new FakeGroup({ hot: 20, cold: 60 }), { rangeMs: 100 });
+  for (let left = 60; left > 0; left -= 1) {
+    group.write('hot');
+    await group.after(10);
+  }
+  assert.ok(group.on('b')?.equalUntil);
+});
+
+test('a write during a scan makes the table due again', async () => {
+  const group = Object.assign(new FakeGroup({ t: 40 }), { rangeMs: 100 });
+  const first = await group.after(10);
+  group.write('t');
+  assert.equal(first.length + (await group.after(600)).length, 80);
+});
+
+test('a difference is published at once with the time of the last equal comparison, and ends when the table is equal again', async () => {
+  const group = await aComparedGroup();
+  const { equalUntil } = group.on('b') ?? assert.fail();
+  const { changeCount } = group.run.publisher;
+  group.write('t', { differsOn: ['b'] });
+  await group.after(30);
+  const tables = [{ table: 'app.t', column: 'v' }];
+  assert.deepEqual(group.on('b'), {
+    uuid: 'b',
+    equalUntil,
+    isCovered: true,
+    count: 1,
+    tables,
+    differsAfter: equalUntil,
+  });
+  assert.deepEqual([group.on('c')?.count, group.run.publisher.changeCount], [0, changeCount + 1]);
+  group.write('t', { differsOn: [] });
+  await group.after(30);
+  assert.equal(group.on('b')?.count, 0);
+});
+
+test('a secondary that differs in the first pass was never equal, however many of its other tables are', async () => {
+  const group = new FakeGroup({ t: 1, u: 1 });
+  group.write('u', { differsOn: ['b'] });
+  await group.after(10);
+  group.write('t');
+  await group.after(30);
+  assert.deepEqual([group.on('b')?.count, group.on('b')?.equalUntil], [1, undefined]);
+});
+
+test('a member that loses the primary role forgets what was equal, but a server that is only slow does not', async () => {
+  for (const [status, isKnown] of [
+    [SECONDARY, false],
+    [DOWN, true],
+  ] as const) {
+    const group = await aComparedGroup();
+    await group.after(1, status);
+    group.write('t', { differsOn: ['b'] });
+    await group.after(30);
+    assert.deepEqual([group.on('b')?.count, group.on('b')?.equalUntil !== undefined], [1, isKnown]);
+  }
+});
+
+test("a secondary's difference outlasts its absence but not its clone, and all tables are compared when it returns", async () => {
+  const group = await aComparedGroup();
+  group.write('t', { differsOn: ['b'] });
+  await group.after(30);
+  group.secondaries = [{ uuid: 'c' }];
+  await group.after(10);
+  assert.deepEqual([group.on('b')?.count, group.on('b')?.isCovered], [1, undefined]);
+  group.write('t', { differsOn: [] });
+  group.secondaries = [{ uuid: 'b', clonedAt: 7 }, { uuid: 'c' }];
+  assert.deepEqual(await group.after(10), ['t', 'u']);
+  assert.deepEqual([group.on('b')?.count, group.on('b')?.clonedAt], [0, 7]);
+});
+
+test('an accepted table is not compared, and when it is compared again its difference is of unknown age', async () => {
+  const group = await aComparedGroup();
+  group.write('t', { differsOn: ['b'] });
+  await group.after(30);
+  group.settings = { acceptedTables: ['app.t'] };
+  group.write('t');
+  assert.deepEqual(await group.after(30), []);
+  assert.deepEqual([group.on('b')?.count, group.report?.acceptsTables], [0, true]);
+  group.settings = undefined;
+  await group.after(10);
+  assert.deepEqual([group.on('b')?.count, group.on('b')?.equalUntil], [1, undefined]);
+});
+
+test('a brief failure repeats one range, and a table that stays unreadable is reported and then left alone while nothing is written', async () => {
+  const group = await aComparedGroup({ t: 3, u: 1 });
+  group.write('t', { failures: 2 });
+  assert.equal((await group.after(30)).length, 5);
+  const { equalUntil } = group.on('b') ?? assert.fail();
+  group.write('t', { failures: 1e6 });
+  await group.after(120);
+  assert.deepEqual(
+    [group.report?.notCompared, group.on('b')?.equalUntil],
+    ['app.t: it is locked', equalUntil],
+  );
+  assert.deepEqual(await group.after(600), []);
+  group.tables.set('t', { ...(group.tables.get('t') ?? assert.fail()), failures: 0 });
+  group.write('u');
+  await group.after(30);
+  assert.equal(group.report?.notCompared, undefined);
+});
+
+test('rounds that keep failing are reported, and repeated until one succeeds', async () => {
+  const group = Object.assign(new FakeGroup({ t: 1 }), { refusal: 'no login' as string | undefined });
+  await group.after(15);
+  assert.equal(group.report?.notCompared, undefined);
+  await group.after(60);
+  assert.equal(group.report?.notCompared, 'no login');
+  group.refusal = undefined;
+  assert.deepEqual([await group.after(300), group.report?.notCompared], [['t'], undefined]);
+});
+
+test('while all tables are compared after unlogged writes, the standing comparison reports nothing, and then starts anew', async () => {
+  const group = await aComparedGroup();
+  group.isSuperseded = true;
+  group.write('t');
+  assert.deepEqual([await group.after(30), group.report], [[], undefined]);
+  group.isSuperseded = false;
+  assert.deepEqual(await group.after(10), ['t', 'u']);
+});

@@ -1,0 +1,130 @@
+/**
+ * Compares the written tables of a primary with its ONLINE secondaries. An instance lasts for as long as its
+ * member is the primary, and works in rounds: each surveys the tables, and ends when none is due.
+ */
+import {
+  DEFAULT_TIME_PERCENT,
+  type RowComparisonReport,
+  type RowComparisonSettings,
+} from '../../../mysql/agent-protocol/row-comparison-codecs.ts';
+import type { Cursor, Pacing, RangeResult } from '../../../mysql/checksum/compare-unlocked.ts';
+import type { Survey } from '../../../mysql/checksum/survey-writes.ts';
+import { shownTable, type TableName } from '../../../mysql/sql/catalog.ts';
+import type { Context } from '../task-types.ts';
+import { ATTEMPTS, DueTables } from './due-tables.ts';
+import { Findings, type Secondary } from './findings.ts';
+import { TimeShare } from './time-share.ts';
+
+/** One session on the primary, and one on each ONLINE secondary. */
+export interface GroupSessions extends Disposable {
+  readonly secondaries: readonly Secondary[];
+  survey(): Promise<Survey>;
+  /** Compares one range with the secondaries that have these uuids, and names them by uuid in the result. */
+  compare(
+    table: TableName,
+    cursor: Cursor | undefined,
+    uuids: readonly string[],
+    pacing: Pacing,
+  ): Promise<RangeResult<string>>;
+  /** Returns the milliseconds that the busiest session has worked since the last call. Waiting is no work. */
+  takeWork(): number;
+}
+
+/** Surveys get at most this fraction of the comparison's time, which matters with thousands of tables. */
+const SURVEY_SHARE = 0.25;
+
+export type Comparison = Omit<RowComparisonReport, 'executedAtStart'>;
+
+export class StandingComparison {
+  /** The primary's GTID set at the last survey. Only later transactions can make a table due. */
+  executed: string | undefined;
+  /** The time of `Clock.now` before which no further survey starts. */
+  surveyAt = 0;
+  readonly #context: Context;
+  readonly #onChange: (comparison: Comparison) => void;
+  #findings = new Findings();
+  #tables = new DueTables();
+  #secondaries = '';
+  #accepted: ReadonlySet<string> = new Set();
+  #acceptsTables = false;
+  #share: TimeShare;
+
+  constructor(context: Context, onChange: (comparison: Comparison) => void) {
+    this.#context = context;
+    this.#onChange = onChange;
+    this.#share = new TimeShare(DEFAULT_TIME_PERCENT, context.clock);
+  }
+
+  configure({ timePercent = DEFAULT_TIME_PERCENT, acceptedTables }: RowComparisonSettings): void {
+    this.#share = new TimeShare(timePercent, this.#context.clock);
+    const accepted = new Set(acceptedTables);
+    // A table that is no longer accepted may differ since any time, so what was found equal no longer counts.
+    if (!this.#accepted.isSubsetOf(accepted)) {
+      this.#findings = new Findings();
+      this.#tables = new DueTables();
+    }
+    this.#accepted = accepted;
+  }
+
+  /** True if a table was undecided, and deserves another attempt even if nothing is written meanwhile. */
+  get wantsRetry(): boolean {
+    return [...this.#tables.all].some(({ doubts }) => doubts && doubts.count < ATTEMPTS);
+  }
+
+  async runRound(group: GroupSessions, signal: AbortSignal): Promise<void> {
+    const { clock } = this.#context;
+    const pacing: Pacing = {
+      pace: () => this.#share.spend(group.takeWork(), signal),
+      sleep: (duration) => clock.sleep(duration, signal),
+    };
+    await this.#survey(group, signal);
+    for (let table = this.#tables.next(); table; table = this.#tables.next()) {
+      const { scan } = table;
+      const open = group.secondaries.map(({ uuid }) => uuid).filter((uuid) => !scan.differing.has(uuid));
+      const { next, ...found } = await group.compare(table.surveyed, scan.cursor, open, pacing);
+      signal.throwIfAborted();
+      const result = { ...found, ...(next && found.differing.size < open.length && { next }) };
+      this.#tables.record(table, scan, result);
+      this.#findings.record(table, scan, result);
+      if (found.differing.size > 0) this.#report();
+      await pacing.pace();
+      if (clock.now() >= this.surveyAt) await this.#survey(group, signal);
+    }
+    this.#report();
+  }
+
+  async #survey(group: GroupSessions, signal: AbortSignal): Promise<void> {
+    const { clock, repeat } = this.#context;
+    const at = clock.date();
+    const { executed, tables, cascades } = await group.survey();
+    signal.throwIfAborted();
+    const secondaries = JSON.stringify(group.secondaries);
+    // A secondary that has joined or was cloned may differ in any table.
+    if (secondaries !== this.#secondaries) this.#tables = new DueTables();
+    this.#secondaries = secondaries;
+    this.#findings.setOnline(group.secondaries);
+    const compared = new Map([...tables].filter(([, table]) => !this.#isAccepted(table)));
+    this.#acceptsTables = compared.size < tables.size;
+    this.#tables.update({ tables: compared, cascades }, at);
+    this.executed = executed;
+    const work = group.takeWork();
+    this.surveyAt = clock.now() + Math.max(2 * repeat, this.#share.periodFor(work) / SURVEY_SHARE);
+    this.#report();
+    await this.#share.spend(work, signal);
+  }
+
+  #isAccepted(table: TableName): boolean {
+    const names = this.#accepted.size > 0 ? [`${table.schema}.${table.name}`, shownTable(table)] : [];
+    return names.some((name) => this.#accepted.has(name));
+  }
+
+  #report(): void {
+    const stuck = [...this.#tables.all].find(({ doubts }) => doubts && doubts.count >= ATTEMPTS);
+    this.#onChange({
+      secondaries: this.#findings.report(this.#tables),
+      ...(this.#tables.size > 0 && { hasTables: true }),
+      ...(this.#acceptsTables && { acceptsTables: true }),
+      ...(stuck && { notCompared: `${shownTable(stuck.surveyed)}: ${stuck.doubts?.why}` }),
+    });
+  }
+}

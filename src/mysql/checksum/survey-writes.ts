@@ -1,0 +1,92 @@
+/** Reads what tells whether a table of a group was written or altered, without reading the table itself. */
+import { quoteTable, SYSTEM_SCHEMAS, type TableName } from '../sql/catalog.ts';
+import { QUERY_TIMEOUT_MS, type Queryable } from '../sql/queryable.ts';
+import { quoteText } from '../sql/quote.ts';
+import { type Servers, settleAllOrThrow, Undecided } from './compare-range.ts';
+import { awaitTransactions } from './compare-unlocked.ts';
+import { queryGtidExecuted } from './prepare-session.ts';
+
+export interface SurveyedTable extends TableName {
+  /** A text that changes with each DDL statement on the table. */
+  readonly definition: string;
+  /** A text that changes with each write to the table, except for InnoDB's own cascades. */
+  readonly writes: string;
+}
+
+export interface Survey {
+  /** The primary's GTID set. The survey covers at least these transactions. */
+  readonly executed: string;
+  /** The InnoDB tables of the primary, by their quoted names. */
+  readonly tables: ReadonlyMap<string, SurveyedTable>;
+  /** The quoted names of the parent and the child of each foreign key that changes the child's rows. */
+  readonly cascades: readonly (readonly [parent: string, child: string])[];
+}
+
+/** The maximum number of tables to compare. The names of more tables would not fit into the agent's heap. */
+export const MAX_TABLES = 20_000;
+
+/** A SELECT without the sessions' short max_execution_time. These queries lock no table. */
+const SELECT = `SELECT /*+ MAX_EXECUTION_TIME(${QUERY_TIMEOUT_MS}) */`;
+const SYSTEM = SYSTEM_SCHEMAS.map(quoteText).join();
+/**
+ * Each ALTER TABLE renews CREATE_TIME. That has whole seconds, so a very recent value may hide a second
+ * statement, and is marked. It then changes once more when the mark goes.
+ */
+const TABLES = `${SELECT} TABLE_SCHEMA, TABLE_NAME, CONCAT(UNIX_TIMESTAMP(CREATE_TIME), IF(CREATE_TIME >= NOW() - INTERVAL 1 SECOND, '+', '')),
+    CREATE_OPTIONS LIKE '%partitioned%'
+  FROM information_schema.TABLES WHERE ENGINE = 'InnoDB' AND TABLE_SCHEMA NOT IN (${SYSTEM}) LIMIT ${MAX_TABLES + 1}`;
+const CASCADES = `${SELECT} UNIQUE_CONSTRAINT_SCHEMA, REFERENCED_TABLE_NAME, CONSTRAINT_SCHEMA, TABLE_NAME
+  FROM information_schema.REFERENTIAL_CONSTRAINTS WHERE UPDATE_RULE IN ('CASCADE', 'SET NULL') OR DELETE_RULE IN ('CASCADE', 'SET NULL')`;
+const WRITES = `${SELECT} OBJECT_SCHEMA, OBJECT_NAME, COUNT_WRITE
+  FROM performance_schema.table_io_waits_summary_by_table WHERE COUNT_WRITE > 0 LIMIT ${2 * MAX_TABLES}`;
+/** A query that returns 1 unless a setting or a lack of room keeps the server from counting some writes. */
+const COUNTS_WRITES = `SELECT
+  EXISTS (SELECT 1 FROM performance_schema.setup_instruments WHERE NAME = 'wait/io/table/sql/handler' AND ENABLED = 'YES')
+  AND NOT EXISTS (SELECT 1 FROM performance_schema.setup_consumers WHERE NAME LIKE '%instrumentation' AND ENABLED = 'NO')
+  AND EXISTS (SELECT 1 FROM performance_schema.setup_objects WHERE OBJECT_TYPE = 'TABLE' AND OBJECT_SCHEMA = '%')
+  AND NOT EXISTS (SELECT 1 FROM performance_schema.setup_objects WHERE OBJECT_TYPE = 'TABLE' AND ENABLED = 'NO' AND OBJECT_SCHEMA NOT IN (${SYSTEM}))
+  AND @@performance_schema_max_table_instances <> 0 AND @@performance_schema_max_table_handles <> 0 AND @@performance_schema_max_index_stat <> 0
+  AND NOT EXISTS (SELECT 1 FROM performance_schema.global_status WHERE VARIABLE_VALUE > 0 AND VARIABLE_NAME IN
+    ('Performance_schema_table_instances_lost', 'Performance_schema_table_handles_lost', 'Performance_schema_index_stat_lost'))`;
+
+const keyOf = (schema: string | null = '', name: string | null = ''): string =>
+  quoteTable({ schema: schema ?? '', name: name ?? '' });
+
+/** Returns the server's count of writes by table, or undefined if it does not count all of them. */
+async function writesOn(db: Queryable): Promise<ReadonlyMap<string, string> | undefined> {
+  const [[isCounting] = []] = await db.query(COUNTS_WRITES, QUERY_TIMEOUT_MS);
+  if (isCounting !== '1') return undefined;
+  const rows = await db.query(WRITES, QUERY_TIMEOUT_MS);
+  return new Map(rows.map(([schema, name, count]) => [keyOf(schema, name), count ?? '']));
+}
+
+/**
+ * Surveys the primary's tables. Throws Undecided if a secondary lags or there are too many tables.
+ *
+ * The primary counts a write when the statement runs, which may be long before its commit. A secondary counts
+ * it after the commit, so the counts of all servers are used. If a server does not count, each transaction
+ * makes all tables look written.
+ */
+export async function surveyWrites({ original, copies }: Servers): Promise<Survey> {
+  const query = (sql: string) => original.db.query(sql, QUERY_TIMEOUT_MS);
+  const executed = await queryGtidExecuted(original.db);
+  await settleAllOrThrow(copies.map((copy) => awaitTransactions(copy, executed)));
+  const listed = await query(TABLES);
+  if (listed.length > MAX_TABLES) throw new Undecided(`there are more than ${MAX_TABLES} tables`);
+  const counts = await settleAllOrThrow([original, ...copies].map(({ db }) => writesOn(db)));
+  // EXCHANGE PARTITION moves rows without a write and keeps CREATE_TIME. So each ALTER TABLE counts as a
+  // write to all partitioned tables.
+  const [[, alters] = []] = await query("SHOW GLOBAL STATUS LIKE 'Com_alter_table'");
+  const tables = new Map<string, SurveyedTable>();
+  for (const [schema, name, definition, isPartitioned] of listed) {
+    const key = keyOf(schema, name);
+    const writes = counts.includes(undefined)
+      ? executed
+      : [isPartitioned === '1' ? alters : '', ...counts.map((own) => own?.get(key))].join();
+    tables.set(key, { schema: schema ?? '', name: name ?? '', definition: definition ?? '', writes });
+  }
+  const cascades = (await query(CASCADES)).map(
+    ([parentSchema, parent, schema, child]) => [keyOf(parentSchema, parent), keyOf(schema, child)] as const,
+  );
+  return { executed, tables, cascades };
+}
