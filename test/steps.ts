@@ -89,6 +89,7 @@ export function everything(parts: Parts): readonly Step[] {
     ...newest(
       image('test:upgrade', `--from=${FIRST_RELEASE_OF.modes}`, only('compatibility', 'modes', 'mixed')),
     ),
+    ...newest(image('test:upgrade', `--from=${FIRST_RELEASE_OF.drops}`, only('compatibility'))),
     ...newest(image('test:upgrade', `--from=${FIRST_RELEASE_OF.bucket}`, only('compatibility'))),
     ...newest(image('test:upgrade', `--from=${FIRST_RELEASE_OF.volumes}`, only('volumes'))),
     ...newest(image('test:monitoring')),

@@ -8,12 +8,14 @@ import { TEST_TOOLS } from './tools.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 /** The release from which upgrades are tested. */
-export const RELEASED = 'b9a49cb';
+export const RELEASED = '4e1b551';
 /**
  * The oldest releases whose stored state every later release must be able to read, by kind of state.
  * - `modes` covers standalone, sleeping and following Mysqls, and what a running pod's agent publishes.
  * - `tenants` covers MysqlDatabases, the agent's files, and poolers, which ran MySQL Router in that release.
  * - `consent` covers the records of confirmed drops and of definers, and the pooler's probe procedure.
+ * - `drops` covers the records of drops.
+ * - `sources` covers the positions and ids of MysqlSources, and the GTIDs of undos.
  */
 export const FIRST_RELEASE_OF = {
   volumes: '256a944',
@@ -21,6 +23,8 @@ export const FIRST_RELEASE_OF = {
   modes: '3b61ee4',
   tenants: 'ab5f151',
   consent: '7254da1',
+  drops: 'b9a49cb',
+  sources: '4e1b551',
 } as const;
 const STDIO = ['ignore', 2, 2] as const;
 

@@ -96,7 +96,13 @@ const RELEASED_MYSQLS: Readonly<Record<string, readonly [string, ...Partial<Mysq
   'sleeping group': ['Asleep', { sleep: { afterIdle: '1m' } }],
 };
 
-for (const release of [FIRST_RELEASE_OF.modes, FIRST_RELEASE_OF.tenants, FIRST_RELEASE_OF.consent, RELEASED])
+for (const release of [
+  FIRST_RELEASE_OF.modes,
+  FIRST_RELEASE_OF.tenants,
+  FIRST_RELEASE_OF.consent,
+  FIRST_RELEASE_OF.drops,
+  RELEASED,
+])
   describe(`an upgrade from ${release}`, async () => {
     const released = await reconcileOf(release);
     for (const [what, [state, ...specs]] of Object.entries(RELEASED_MYSQLS))

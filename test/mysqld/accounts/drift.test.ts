@@ -8,7 +8,7 @@ import { before, describe, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { readAccountsStamp, readManagedChecksum } from '../../../src/mysql/accounts/accounts-checksum.ts';
 import { Session } from '../../../src/mysql/sql/session.ts';
-import { checkOut, RELEASED } from '../../support/release.ts';
+import { checkOut, FIRST_RELEASE_OF } from '../../support/release.ts';
 import { DeclaredUsers, PASSWORD, type Spec, statementsIn, wantedFor } from '../support/declared-users.ts';
 import { ACCESS } from '../support/group.ts';
 import { type Pod, sqlAs } from '../support/pod.ts';
@@ -338,8 +338,9 @@ describe('accounts that differ from their declaration', { skip: noTenants }, () 
     assert.doesNotMatch(faults, /sound/);
   });
 
-  describe(`after an upgrade from ${RELEASED}`, () => {
-    const released = (file: string) => import(pathToFileURL(join(checkOut(RELEASED), `src/${file}.ts`)).href);
+  describe(`after an upgrade from ${FIRST_RELEASE_OF.drops}`, () => {
+    const released = (file: string) =>
+      import(pathToFileURL(join(checkOut(FIRST_RELEASE_OF.drops), `src/${file}.ts`)).href);
     /**
      * Applies the databases and users with the last release's code, so that a test can check how the current
      * code handles the accounts that it made.
