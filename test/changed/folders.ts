@@ -70,6 +70,7 @@ export const TESTS_BY_PATH: Readonly<Record<string, readonly string[]>> = {
   'src/controller/features/components': [...SIMULATION, 'test/mysqld/upgrade/components.test.ts'],
   'src/controller/features/follow': [...SIMULATION, 'test/mysqld/follow'],
   'src/controller/features/pooler': [...SIMULATION, 'test/mysqld/pooler'],
+  'src/controller/features/comparison': [...SIMULATION, 'test/mysqld/rows'],
   'src/controller/features/sleep': [...SIMULATION, ...SLEEP],
   'src/controller/features/unlogged': [...SIMULATION, 'test/mysqld/agent/unlogged.test.ts'],
   'src/controller/tenants': [...SIMULATION, 'test/mysqld/accounts', 'test/e2e/faults/tenants.test.ts'],
@@ -86,6 +87,7 @@ export const TESTS_BY_PATH: Readonly<Record<string, readonly string[]>> = {
   'src/mysql/binlog': ['src/backup', 'test/mysqld/backup'],
   'src/mysql/checksum': [
     'test/mysqld/follow/checksum.test.ts',
+    'test/mysqld/rows',
     'test/mysqld/backup/restore-comparison.test.ts',
     'test/mysqld/agent/unlogged.test.ts',
   ],

@@ -8,6 +8,7 @@ import { figuresOf, type History, type StatusChange } from './history.ts';
 import { endedByOom } from './oom-kills.ts';
 import {
   noFalseCause,
+  noFalseDifference,
   noLostRow,
   noOomKill,
   rejectionIsExplained,
@@ -112,6 +113,12 @@ test('the load test, in which no member loses data, fails if the status ever sug
     'the operator was LockedOut',
   ]);
   assert.deepEqual(noFalseCause(history([], state(5, 'QuorumLost'))), []);
+});
+
+test('the load test fails if the status records that the members have differed', () => {
+  const divergences = [{ foundAt: '2026-01-02T03:04:05Z', causes: ['app.t'] }];
+  assert.match(noFalseDifference({ rowComparison: { divergences } }).join(), /app\.t/);
+  assert.deepEqual(noFalseDifference({ rowComparison: { equalUntil: '2026-01-02T03:04:05Z' } }), []);
 });
 
 test('the load test fails if MySQL rejects a transaction as too large and the WritesRejected condition does not report that within a grace period', () => {

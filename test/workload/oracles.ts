@@ -2,7 +2,7 @@
  * The checks of the load test, such as for outages, stale reads and lost rows. Each returns a message for
  * each violation.
  */
-import { conditionOf } from '../../src/api/mysql.ts';
+import { conditionOf, type MysqlStatus } from '../../src/api/mysql.ts';
 import { offeredIn } from '../support/offers.ts';
 import type { Write } from './app/events.ts';
 import {
@@ -91,6 +91,15 @@ export function noFalseCause(history: History): string[] {
   ]);
   return [...new Set(violations)];
 }
+
+/**
+ * Checks that the status records no difference and no stopped applier. The workload has no statement that
+ * MySQL applies differently on a secondary, so such a record is a false alarm.
+ */
+export const noFalseDifference = (status: MysqlStatus | undefined): string[] =>
+  (status?.rowComparison?.divergences ?? []).map(
+    ({ foundAt, causes }) => `the members were said to differ at ${foundAt}: ${causes.join(', ')}`,
+  );
 
 const workIn = (history: History) => eventsIn(history).filter((event) => event.kind === 'work');
 

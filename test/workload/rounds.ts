@@ -11,6 +11,7 @@ import { agedReads, type Figures, figuresOf, secondsOf } from './history.ts';
 import {
   type Bounds,
   noFalseCause,
+  noFalseDifference,
   rejectionIsExplained,
   troubleIsReported,
   withinBounds,
@@ -66,6 +67,7 @@ export async function play(workload: Workload, scenario: Scenario, bounds: Bound
       : []),
     ...troubleIsReported(history, bounds),
     ...noFalseCause(history),
+    ...noFalseDifference(observer.status),
     ...(hadNoFault ? [...workGetsDone(history), ...rejectionIsExplained(history, bounds)] : []),
   ];
   const timeline = await timelineOf(at, MEMBERS, history, observer.notes);

@@ -17,7 +17,6 @@ import type { GroupSessions } from '../tasks/comparison/standing-comparison.ts';
 import { peerLogin } from './peer-login.ts';
 import { readLine } from './pod-local-file-io.ts';
 import type { PodContext } from './shared-dependencies.ts';
-import { memberComparisonPort } from './unlogged/compare-member-data.ts';
 
 const LOGIN_TIMEOUT_MS = 10_000;
 /** Selects the ONLINE members, the own one first. Members on MySQL 5.7 have no certificate to verify. */
@@ -102,7 +101,7 @@ async function openGroup({ server, folders }: PodContext, signal: AbortSignal): 
 
 export const rowComparisonPort = (pod: PodContext): RowComparisonPort => ({
   settings: () => readLine(pod.folders.config, ROW_COMPARISON_KEY),
-  isSuperseded: () => memberComparisonPort(pod).request() !== '',
+  isSuperseded: () => readLine(pod.folders.config, 'member-comparison') !== '',
   executed: async () => ((await pod.server.value('SELECT @@global.gtid_executed')) ?? '').replace(/\s/g, ''),
   open: (signal) => openGroup(pod, signal),
 });

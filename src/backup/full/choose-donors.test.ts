@@ -48,6 +48,18 @@ test("a backup is cloned only from the primary while the members' rows are being
   assert.deepEqual(chooseDonors(members).donors, ['db-0:3306']);
 });
 
+test('a backup is cloned only from the primary while the standing comparison has found or accepts a difference, or a secondary cannot apply a transaction', () => {
+  const donorsWith = (ordinal: number, change: Parameters<typeof changed>[1]) =>
+    chooseDonors(group(3).map((member, at) => (at === ordinal ? changed(member, change) : member))).donors;
+  const found = (count: number, more = {}) => ({
+    agent: { row_comparison: JSON.stringify({ secondaries: [{ uuid: 'b', count, tables: [] }], ...more }) },
+  });
+  assert.equal(donorsWith(0, found(0)).length, 3);
+  assert.deepEqual(donorsWith(0, found(1)), ['db-0:3306']);
+  assert.deepEqual(donorsWith(0, found(0, { acceptsTables: true })), ['db-0:3306']);
+  assert.deepEqual(donorsWith(1, { state: 'ERROR', applierError: { errno: 1032, gtid: '' } }), ['db-0:3306']);
+});
+
 test("a backup records the primary's server settings, and is not cloned from a member with other settings", () => {
   const members = group(3).map((member, ordinal) => ({
     ...member,

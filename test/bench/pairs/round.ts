@@ -2,12 +2,14 @@
  * Runs one round of the fault benchmark: injects the faults, and acts as the user until the Mysql has
  * recovered.
  */
+
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
 import { conditionOf, type Mysql } from '../../../src/api/mysql.ts';
 import type { E2eTest } from '../../e2e/support/e2e.ts';
 import { kubectlLines, pollCluster } from '../../e2e/support/kubectl.ts';
 import { primaryOf } from '../../e2e/support/members.ts';
+import { noFalseDifference } from '../../workload/oracles.ts';
 import { cause, type Scene } from './faults.ts';
 import type { Ledger } from './ledger.ts';
 import { isWhole, memberPods, untilNoJobRuns } from './mysql.ts';
@@ -82,7 +84,11 @@ export async function playRound(
       acceptedAt: user.acceptedAt,
       givenUp: await ledger.giveUp(began, user.acceptedAt),
     }),
-    failures: [...user.failures, ...(await missedFailover(pair, scene))],
+    failures: [
+      ...user.failures,
+      ...(await missedFailover(pair, scene)),
+      ...noFalseDifference(watch.latest().status),
+    ],
   };
 }
 

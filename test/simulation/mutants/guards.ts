@@ -13,6 +13,7 @@ import { binlog } from './areas/binlog.ts';
 import { bootstrap } from './areas/bootstrap.ts';
 import { certificates } from './areas/certificates.ts';
 import { cloudRole } from './areas/cloud-role.ts';
+import { comparison } from './areas/comparison.ts';
 import { copy } from './areas/copy.ts';
 import { crashes } from './areas/crashes.ts';
 import { cutover } from './areas/cutover.ts';
@@ -84,6 +85,7 @@ export const guards: readonly Guard[] = [
   ...unsafe,
   ...unlogged,
   ...healing,
+  ...comparison,
   ...requests,
   ...crashes,
   ...users,

@@ -25,6 +25,8 @@ export const SAMPLE: readonly string[] = [
   'scale-beside-group',
   'rebuild-only-differing',
   'heal-keeps-unlogged',
+  'rows-primary-was-equal',
+  'rows-stop-of-this-primary',
   'restore-into-empty',
   'restore-before-members',
   'last-good-backup',

@@ -41,8 +41,8 @@ interface Input extends Group {
 }
 
 /**
- * The minimum age of `equalUntil` before it is updated. Under writes it advances all the time, and each status
- * update would trigger a reconcile, which could find the next advance.
+ * The minimum age of `equalUntil` before it is updated. Under writes it advances all the time, and each
+ * status update would trigger a reconcile, which could find the next advance.
  */
 const STATUS_UPDATE_INTERVAL_MS = 600_000;
 

@@ -8,8 +8,8 @@ export const healing: readonly Guard[] = [
     name: 'heal-keeps-unlogged',
     against: 'a clone erases the only copy of unlogged rows',
     file: 'src/controller/facts/rebuild-eligibility.ts',
-    find: 'if (mayHoldUnlogged(view, facts))',
-    replace: 'if (false)',
+    find: 'if (mayHoldUnlogged(view, facts)) return MAY_HOLD_UNLOGGED;\n  if (mayHaveOnly',
+    replace: 'if (mayHaveOnly',
     killers: RULE,
   },
   {
@@ -24,8 +24,8 @@ export const healing: readonly Guard[] = [
     name: 'heal-keeps-surplus',
     against: 'a clone erases a row that the primary never had',
     file: 'src/controller/facts/rebuild-eligibility.ts',
-    find: 'if (showsExtraData(error))',
-    replace: 'if (false)',
+    find: 'if (showsExtraData(error) &&',
+    replace: 'if (false &&',
     killers: RULE,
   },
   {
@@ -48,8 +48,8 @@ export const healing: readonly Guard[] = [
     name: 'heal-sound-donor',
     against: 'a copy is dropped for a donor whose volume fails',
     file: 'src/controller/facts/rebuild-eligibility.ts',
-    find: "primary?.blocker === 'DiskError'",
-    replace: 'false',
+    find: "if (primary?.blocker === 'DiskError') return FAILING_PRIMARY;\n  const last",
+    replace: 'const last',
     killers: RULE,
   },
   {
