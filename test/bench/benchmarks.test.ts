@@ -187,3 +187,11 @@ test("npm run bench:source prints a source's rate, latency and memory, and its l
   const { changes, lost } = JSON.parse(await lastLineOf('bench:source', '--rows 2000 --failovers 1'));
   assert.deepEqual([changes >= 2_000, lost], [true, 0]);
 });
+
+test('npm run bench:comparison prints the time to find a wrong row, and the cost under load and at rest', {
+  skip: noMysqld || noSysbench,
+}, async () => {
+  const options = '--rows 200 --rounds 1 --turns 1 --seconds 1';
+  const { detection, throughput, rest } = JSON.parse(await lastLineOf('bench:comparison', options));
+  for (const figure of [detection.seconds[0], throughput.ratio, rest.ratio]) assert.ok(figure > 0);
+});

@@ -57,7 +57,11 @@ export async function start(data: string, port: number, settings: readonly strin
   return server;
 }
 
-export async function loadedData(machine: Machine, rows: number): Promise<string> {
+export async function loadedData(
+  machine: Machine,
+  rows: number,
+  layout: readonly string[] = [],
+): Promise<string> {
   const data = await machine.emptyData();
   const [port = 0] = await freePorts(1);
   const server = await start(data, port, [
@@ -70,7 +74,7 @@ export async function loadedData(machine: Machine, rows: number): Promise<string
     `CREATE USER ${USER}`,
     `GRANT ALL ON *.* TO ${USER}`,
   ]);
-  await sysbench(port, rows, ['oltp_read_write', `--threads=${TABLES}`, 'prepare']);
+  await sysbench(port, rows, ['oltp_read_write', `--threads=${TABLES}`, ...layout, 'prepare']);
   server.signal('SIGTERM');
   await server.ended;
   await rm(join(data, 'auto.cnf'));
@@ -153,10 +157,14 @@ function dropFromPageCache(folder: string): void {
   execFileSync('find', [folder, ...'-type f -exec dd if={} iflag=nocache count=0 status=none ;'.split(' ')]);
 }
 
-export async function members(
+export const members = async (bench: Bench, options: MemberOptions): Promise<Ports> =>
+  (await memberPods(bench, options)).map(({ port }) => port);
+
+/** Starts members with the benchmark's data, and returns their pods. The first one is the primary. */
+export async function memberPods(
   { machine, data, cleanup }: Bench,
   { size, limit, taken = 0, config = {}, env, checkout }: MemberOptions,
-): Promise<Ports> {
+): Promise<Pod[]> {
   const pods: Pod[] = [];
   for (let ordinal = 0; ordinal < size; ordinal += 1) {
     const pod = await machine.pod(ordinal);
@@ -198,5 +206,5 @@ export async function members(
     await online(port, member.ordinal + 1);
   }
   if (limit) for (const pod of pods) pod.cgroup?.setLimit(limit - AGENT_MIB - taken);
-  return pods.map(({ port }) => port);
+  return pods;
 }

@@ -17,7 +17,7 @@ export interface Plan {
  * Runs sysbench once, and returns the transactions per second. The time includes waiting for the secondaries
  * to apply them, so that replica lag cannot inflate the result.
  */
-async function turn(
+export async function turn(
   [primary = 0, ...others]: Ports,
   workload: readonly string[],
   plan: Plan,
