@@ -6,6 +6,7 @@ import type { Connection } from 'mysql2/promise';
 import { conditionOf, type Mysql } from '../../../../src/api/mysql.ts';
 import { ANNOTATION } from '../../../../src/api/object-names-labels-and-ports.ts';
 import { contains, parseGtidSet } from '../../../../src/mysql/gtid.ts';
+import { messageOf } from '../../../../src/util/error-message.ts';
 import { eventually } from '../../../support/eventually.ts';
 import { temporaryFolder } from '../../../support/folder.ts';
 import { atLeast } from '../installation.ts';
@@ -18,7 +19,7 @@ const NAME = 'db';
 const USER = 'app';
 const store = { bucket: 'backups', credentialsSecret: 's3' };
 /** The messages of a restore whose Job has failed once, or for good. */
-const FAILED_RESTORE = /has not succeeded yet|is retried after an hour|cannot (be )?appl/;
+const FAILED_RESTORE = /has not succeeded yet|is retried after an hour/;
 
 const { FOREIGN_KEYS = 'server' } = process.env;
 assert.match(FOREIGN_KEYS, /^(server|native)$/, 'FOREIGN_KEYS must be server or native');
@@ -122,7 +123,7 @@ export class Deployment implements AsyncDisposable {
     return contains(parseGtidSet(sets.filter(Boolean).join()), parseGtidSet(executed));
   }
 
-  /** Restores the newest point into a new Mysql. Returns its rows, or the message with which it has failed. */
+  /** Restores the newest point into a new Mysql. Returns its rows, or the message of its failure. */
   async restore(): Promise<Tables | string> {
     const site = this.#site;
     const name = `copy${++this.#names}`;
@@ -134,7 +135,7 @@ export class Deployment implements AsyncDisposable {
         if (isHealthy(copy)) return '';
         assert.match(message, FAILED_RESTORE);
         return message;
-      });
+      }).catch(messageOf);
       if (failure) return failure;
       const password = await site.secret(`${name}-credentials`, 'root-password');
       using copy = new Member(name, await site.port(name), password);

@@ -9,7 +9,7 @@ import { connectAs } from '../pod.ts';
 
 export const DATABASE = 'app';
 
-/** The lines of each table, by `database.table`. The first line names the columns, and the rest are sorted. */
+/** The lines of each table, by `database.table`. The first names the columns, and the rest are sorted. */
 export type Tables = ReadonlyMap<string, readonly string[]>;
 
 /** The error at which a member's applier has stopped. `table` is set if MySQL's message names one. */

@@ -1,4 +1,4 @@
-/** Draws schemas: tables that share some columns, with foreign keys, generated columns, checks and triggers. */
+/** Draws tables that share some columns, with foreign keys, generated columns, checks and triggers. */
 import type { Random } from '../../../support/random.ts';
 
 /** A foreign key. Each of `columns` refers to the parent's column at the same place in `references`. */
@@ -22,7 +22,7 @@ export interface Schema {
 const CODE = 'VARCHAR(24) CHARACTER SET utf8mb4 COLLATE utf8mb4_0900_ai_ci';
 const TYPES: Readonly<Record<string, string>> = { id: 'INT', code: CODE, tenant: 'INT' };
 
-/** The columns that a foreign key refers to: the primary key, a unique text, a pair, and a key with repeats. */
+/** What a foreign key refers to: the primary key, a unique text, a pair, or a column that is not unique. */
 const REFERENCES = [['id'], ['id'], ['id'], ['code'], ['code'], ['tenant', 'id'], ['tenant']];
 const ACTIONS = ['CASCADE', 'CASCADE', 'CASCADE', 'SET NULL', 'SET NULL', 'RESTRICT', 'NO ACTION'];
 
