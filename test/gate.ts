@@ -45,6 +45,7 @@ export const ON_9_7 = [
   'test/mysqld/pooler/pooler-setup.test.ts',
   'test/mysqld/pooler/pooler-switchover.test.ts',
   'test/mysqld/routine/non-interference.test.ts',
+  'test/mysqld/rows/same-rows.test.ts',
   'test/mysqld/source/source.test.ts',
   'test/mysqld/upgrade/components.test.ts',
   'test/mysqld/upgrade/own-scripts.test.ts',

@@ -90,6 +90,7 @@ export const TESTS_BY_PATH: Readonly<Record<string, readonly string[]>> = {
     'test/mysqld/rows',
     'test/mysqld/backup/restore-comparison.test.ts',
     'test/mysqld/agent/unlogged.test.ts',
+    'test/mysqld/rows',
   ],
   'src/mysql/client': ['test/mysqld/group'],
   'src/mysql/components': ['test/mysqld/upgrade/components.test.ts'],

@@ -31,7 +31,7 @@ export const advisedRebuild = (mysql: Mysql): string | undefined =>
   /mysql\.example\.com\/rebuild[:=] ?([\w-]+-\d+)/.exec(messagesOf(mysql))?.[1];
 
 export const advisesBackup = ({ status }: Mysql): boolean =>
-  /cronjob|take a backup/i.test(conditionOf(status, 'Protected')?.message ?? '');
+  /kubectl mysql backup|take a backup/i.test(conditionOf(status, 'Protected')?.message ?? '');
 
 export const describeStatus = ({ status }: Mysql): string =>
   (status?.conditions ?? [])
