@@ -58,7 +58,7 @@ function remedyFor(facts: Facts): { sentences: string[]; rebuildCandidate?: stri
   const member = comparison.differing.find(isResponding);
   if (!primary || comparison.differing.length === 0)
     return { sentences: ['The primary has changed, so they are compared again.', accept] };
-  if (!member) return { sentences: [accept] };
+  if (!member) return { sentences: [] };
   const obstacle = differenceRebuildObstacle(member, facts);
   if (!obstacle)
     return { sentences: [`${member.name} is rebuilt once the other members are ONLINE and no backup runs.`] };
