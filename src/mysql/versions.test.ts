@@ -111,6 +111,7 @@ const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   can_limit_sessions: { no: '5.7.22 to 8.0.27', yes: '8.0.28 to 9.7.4' },
   has_components: { no: '5.7.22 to 5.7.44', yes: '8.0.11 to 9.7.4' },
   has_builtin_md5: { yes: '5.7.22 to 9.0.1', no: '9.7.4' },
+  can_choose_foreign_keys: { no: '5.7.22 to 9.0.1', yes: '9.7.4' },
   can_clone: { no: '5.7.22 to 8.0.16', yes: '8.0.17 to 9.7.4' },
   has_admin_interface: { no: '5.7.22 to 8.0.26', yes: '8.0.27 to 9.7.4' },
   uses_xcom: { yes: '5.7.22 to 8.0.26', no: '8.0.27 to 9.7.4' },

@@ -8,6 +8,7 @@ import { SHARED } from '../backup/job/context-and-shared-paths.ts';
 import type { TerminationMessage } from '../backup/status/termination-message.ts';
 import { Permanent } from '../errors.ts';
 import { prepareSession } from '../mysql/checksum/prepare-session.ts';
+import { CREATE_MARKER, canChooseForeignKeys, NATIVE_KEYS } from '../mysql/foreign-keys/marker.ts';
 import { parseGtidSet } from '../mysql/gtid.ts';
 import { errorNumberOf } from '../mysql/source/client-error-numbers.ts';
 import { QUERY_TIMEOUT_MS } from '../mysql/sql/queryable.ts';
@@ -47,6 +48,18 @@ async function openSession(connect: () => Promise<Session>): Promise<Session> {
   const session = await connect();
   await prepareSession(session);
   return session;
+}
+
+/**
+ * Marks the copy for InnoDB's own foreign keys if the source uses them, as a source without the variable does.
+ * A promotion then does not change what REPLACE deletes.
+ */
+async function copyKindOfKeys(origin: Session, target: Session): Promise<void> {
+  const [[, value] = []] = await origin.query(
+    `SHOW GLOBAL VARIABLES LIKE '${NATIVE_KEYS}'`,
+    QUERY_TIMEOUT_MS,
+  );
+  if (value !== 'OFF') await target.query(CREATE_MARKER, QUERY_TIMEOUT_MS);
 }
 
 export class ServerSteps implements SeedSteps {
@@ -127,6 +140,7 @@ export class ServerSteps implements SeedSteps {
     const executed = copied.executed || `${this.#places.group}:1`;
     await target.query(`SET GLOBAL gtid_purged = ${quoteText(executed)}`, QUERY_TIMEOUT_MS);
     await target.query('ALTER INSTANCE ENABLE INNODB REDO_LOG', FLUSH_TIMEOUT_MS);
+    if (canChooseForeignKeys(await server.version())) await copyKindOfKeys(origin, target);
     writeFileSync(this.#path(SHARED.promised), `${executed}\n`);
     return [...copied.warnings, ...accounts, ...(await missingDefiners(target))];
   }

@@ -13,6 +13,8 @@ import {
   killOverdueBlockers,
   type ServerSessions,
 } from '../activity/kill-overdue-switchover-blockers.ts';
+import { adoptForeignKeys, type MemberKeys, readMemberKeys } from '../foreign-keys/adopt-before-join.ts';
+import { canChooseForeignKeys } from '../foreign-keys/marker.ts';
 import { hasPreemptiveGc, setPreemptiveGc } from '../group/certification-gc.ts';
 import { cloneThreshold, lastClone } from '../group/clone-status-and-threshold.ts';
 import { type CommunicationStack, currentStack, newestStack } from '../group/communication-stack.ts';
@@ -243,6 +245,10 @@ export class MysqlMembers implements Members {
       const group = dialect.clone ? await this.#readGroup(seeds, access) : undefined;
       const stack = group && newestStack(dialect) !== 'XCOM' ? group.stack : 'XCOM';
       await clearError(session);
+      if (canChooseForeignKeys(session.version)) {
+        const isRestarting = await adoptForeignKeys(session, await this.#readKeys(seeds, access));
+        if (isRestarting) return;
+      }
       // Join through the existing members' administrative ports if they replicate on them, so that the join
       // fails if those ports are unreachable. Through an SQL port, the group would admit a member that cannot
       // communicate with the others, and could lose its majority.
@@ -435,6 +441,14 @@ export class MysqlMembers implements Members {
     });
     const all = await Promise.all(responses.map((report) => report.catch(() => undefined)));
     return { ...first, adminEndpoints: all.flatMap((report) => report?.adminEndpoint ?? []) };
+  }
+
+  /** Returns the kind of foreign keys of each seed that responds. */
+  async #readKeys(seeds: readonly Member[], access: Access): Promise<MemberKeys[]> {
+    const responses = await Promise.all(
+      seeds.map((seed) => this.#inShortSession(seed, access, undefined, readMemberKeys).catch(() => [])),
+    );
+    return responses.flat();
   }
 
   async #useStack(

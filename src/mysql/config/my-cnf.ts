@@ -7,6 +7,7 @@
  */
 
 import { storageSettingsLine } from '../agent-protocol/volume-settings-and-usage-codecs.ts';
+import { wantsSqlLayerKeys } from '../foreign-keys/configured-keys.ts';
 import { type Config, optionLines } from './validate-and-render-options.ts';
 
 /**
@@ -70,9 +71,17 @@ function heapLimit(config: Config): string {
  * Returns init.cnf, the option file for initialising a data directory and for the temporary mysqld that
  * backup and restore Jobs run. The full my.cnf would turn on the binary log, so each member would start with
  * transactions of its own.
+ *
+ * The line on foreign keys repeats MySQL's default. It keeps scripts/lib/foreign-keys.sh from marking new data
+ * for InnoDB's own keys.
  */
 export const initCnf = (config: Config): string =>
-  ['[mysqld]', ...optionLines(config, [...FIXED, ...NEEDED_FOR_REPLAY]), ''].join('\n');
+  [
+    '[mysqld]',
+    ...optionLines(config, [...FIXED, ...NEEDED_FOR_REPLAY]),
+    ...(wantsSqlLayerKeys(config) ? ['loose_innodb_native_foreign_keys = OFF'] : []),
+    '',
+  ].join('\n');
 
 /** The variables that control binary log retention. binlog_space_limit exists only in Percona Server. */
 const RETENTION: readonly string[] = [

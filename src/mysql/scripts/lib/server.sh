@@ -5,6 +5,7 @@
 . "$SCRIPTS/time-zones.sh"
 . "$SCRIPTS/memory-tables.sh"
 . "$SCRIPTS/components.sh"
+. "$SCRIPTS/foreign-keys.sh"
 mysqld_pid=''
 
 # procedure_statements NAME BODY: Prints init_file statements that run BODY once as a stored procedure, which
@@ -45,7 +46,8 @@ start_member() {
   [[ ${code:-} != 16 || -e $DATA/#clone/#replace_files ]] || may_restart=''
   # The agent uses this file's modification time to determine whether the start has applied the mounted
   # Secret.
-  { component_statements "$may_restart"; memory_table_statements; zones_at_start; } >"$RUN/start.sql"
+  { upgrade_key_statements; component_statements "$may_restart"; memory_table_statements; zones_at_start; } >"$RUN/start.sql"
+  key_options >"$RUN/foreign-keys.cnf"
   [ ! -e "$ZONE_DEFERRED" ] || set -- "$@" --default-time-zone=SYSTEM
   start_server "$@"
 }

@@ -34,6 +34,8 @@ can_limit_sessions() { at_least 8.0.28; }
 has_components() { at_least 8.0.0; }
 # True if MD5() and SHA1() need no component.
 has_builtin_md5() { ! at_least 9.6.0; }
+# True if innodb_native_foreign_keys exists. Older versions always use InnoDB's own foreign keys.
+can_choose_foreign_keys() { at_least 9.6.0; }
 can_clone() { at_least 8.0.17; }
 # True if the administrative interface is used. It is older than 8.0.27, but untested there.
 has_admin_interface() { at_least 8.0.27; }

@@ -25,12 +25,13 @@ if [ -e "$DATA" ] && [ -n "$(ls -A "$DATA")" ]; then
 fi
 say "making a new data directory"
 rm -rf "$DATA.new" # An interrupted start may have left this folder.
-if zone_statements >"$RUN/start.sql" && make_data "$DATA.new" --init-file="$RUN/start.sql"; then
+if { new_data_key_statements; zone_statements; } >"$RUN/start.sql" && make_data "$DATA.new" --init-file="$RUN/start.sql"; then
   : >"$DATA.new/$ZONES_MARKER"
 else
   say "no named time zones were loaded: that needs $ZONEINFO and mysql_tzinfo_to_sql in the image"
   rm -rf "$DATA.new"
-  make_data "$DATA.new"
+  new_data_key_statements >"$RUN/start.sql"
+  make_data "$DATA.new" --init-file="$RUN/start.sql"
 fi
 # This marker makes the agent run spec.initSql (src/agent/adapters/init-sql/run-files-and-record-progress.ts).
 [ -z "${INIT_SQL_KIND:-}" ] || : >"$DATA.new/init-sql-due"

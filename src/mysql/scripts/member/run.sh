@@ -45,6 +45,8 @@ write_config() {
   echo "loose_group_replication_local_address = $(group_host):$(group_port)"
   memory_options
   throughput_options
+  # Each start of mysqld writes this file anew, because a clone or a join can change the kind of foreign keys.
+  echo "!include $RUN/foreign-keys.cnf"
   lines "${EXTRA_CONFIG:-}"
   echo "!include $RUN/shared.cnf"
 }
@@ -127,6 +129,7 @@ trap end TERM INT
 bash "$SCRIPTS/init.sh" & wait $!; made=$?
 [ -z "$ending" ] || exit 0
 [ "$made" = 0 ] || exit 1
+key_options >"$RUN/foreign-keys.cnf"
 write_config >"$RUN/my.cnf"
 keep_config || exit 1
 rm -rf "$RUN/requests" "$RUN/stopping" # The previous container may have left these files.
