@@ -1534,6 +1534,18 @@ spec:
                                 uuid: { type: string, description: Internal. The member's server_uuid. }
                                 clonedAt: { type: integer, format: int64, description: "Internal. When the member was last cloned, in milliseconds since the epoch." }
                                 gtid: { type: string, description: The transaction that the member could not apply. }
+                foreignKeys:
+                  type: object
+                  description: The kind of foreign keys that the members run with. Set from MySQL 9.6 on.
+                  required: [handledBy]
+                  properties:
+                    handledBy:
+                      type: string
+                      description: InnoDB with innodb_native_foreign_keys on, SQL with it off, or Mixed while the members differ.
+                    childTables:
+                      type: array
+                      description: Up to five tables that have a foreign key of the SQL layer.
+                      items: { type: string }
                 classicHashingUses:
                   type: array
                   description: >-

@@ -48,6 +48,7 @@ export const ON_9_7 = [
   'test/mysqld/rows/same-rows.test.ts',
   'test/mysqld/source/source.test.ts',
   'test/mysqld/upgrade/components.test.ts',
+  'test/mysqld/upgrade/foreign-keys.test.ts',
   'test/mysqld/upgrade/own-scripts.test.ts',
 ];
 

@@ -38,6 +38,7 @@ import { storagePort, storageTiming } from './adapters/storage/measure-volume-an
 import { queryLogsPort } from './adapters/storage/rotate-query-logs.ts';
 import { handoverPort } from './adapters/switchover-before-stop.ts';
 import { fullTextPort } from './adapters/tables/find-crash-recovered-full-text.ts';
+import { foreignKeysPort } from './adapters/tables/find-foreign-keys.ts';
 import { hashingPort } from './adapters/tables/find-hashing-in-tables.ts';
 import { writeSetPort } from './adapters/tables/find-write-set-limit-errors.ts';
 import { rejectedWritesPort, rejectedWritesTicks } from './adapters/tables/rejected-writes-in-error-log.ts';
@@ -85,6 +86,7 @@ import { rotatingQueryLogs } from './tasks/storage/rotate-query-logs.ts';
 import { switchingOverBeforeStop } from './tasks/switchover-before-stop.ts';
 import { reportingFullText } from './tasks/tables/report-crash-recovered-full-text.ts';
 import { watchingTables } from './tasks/tables/report-digest-and-incompatible-tables.ts';
+import { reportingForeignKeys } from './tasks/tables/report-foreign-keys.ts';
 import { reportingHashing } from './tasks/tables/report-hashing-in-tables.ts';
 import { reportingRejectedWrites } from './tasks/tables/report-rejected-writes.ts';
 import { reportingWriteSet } from './tasks/tables/report-write-set-limit-errors.ts';
@@ -137,6 +139,7 @@ export function agentTasksOf(context: Context, publisher: Publisher, pod: PodCon
     ),
     fullText: skipDuringTakeover(reportingFullText(context, fullTextPort(pod), findings)),
     hashing: skipDuringTakeover(reportingHashing(context, hashingPort(pod), findings)),
+    foreignKeys: skipDuringTakeover(reportingForeignKeys(context, foreignKeysPort(pod), findings)),
     components: skipDuringTakeover(reportingComponents(context, componentsPort(pod))),
     transactionLimit: skipDuringTakeover(limitingTransactions(context, transactionLimitPort(pod))),
     awaitsRestart: skipDuringTakeover(reportingAwaitedRestart(context, awaitingRestartPort(pod))),

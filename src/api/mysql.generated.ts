@@ -2045,6 +2045,19 @@ gtid?: string
 }[]
 }
 /**
+ * The kind of foreign keys that the members run with. Set from MySQL 9.6 on.
+ */
+foreignKeys?: {
+/**
+ * InnoDB with innodb_native_foreign_keys on, SQL with it off, or Mixed while the members differ.
+ */
+handledBy: string
+/**
+ * Up to five tables that have a foreign key of the SQL layer.
+ */
+childTables?: string[]
+}
+/**
  * Up to ten columns, indexes and checks that use MD5() or SHA1(). While there are any, an upgrade to MySQL 9.6 or later is refused. Set from MySQL 8.4 on.
  */
 classicHashingUses?: string[]

@@ -16,7 +16,7 @@ const sentence = (start: string, names: readonly string[]): string[] =>
 
 export async function findWarnings(
   server: Session,
-  { tables, excludeColumns }: SourceSettings,
+  { tables, excludeColumns }: Pick<SourceSettings, 'tables' | 'excludeColumns'>,
   selection: Selection,
 ): Promise<string[]> {
   const exists = async (view: string, [database, table, column]: readonly string[]): Promise<boolean> => {

@@ -14,7 +14,7 @@ const read = (path: string): string => readFileSync(new URL(`../../${path}`, imp
 const shipped = (path: string) => parseAllDocuments(read(`knative/${path}`)).map((each) => each.toJS());
 const [policy, binding] = shipped('policy/member-agent.yaml');
 const day = (number: number): string => `2026-12-0${number}T00:00:00Z`;
-const backup = { store: { bucket: 'backups' }, verify: '0 5 * * 0' };
+const backup = { store: { bucket: 'backups' }, verify: '0 5 * * 0', compareRows: true };
 const lastVerified = { name: 'first', time: day(2), place: 'here' };
 const resources = { limits: { cpu: '1', memory: '2Gi' } };
 const sleep = { afterIdle: '30m' };
@@ -86,13 +86,14 @@ const READY: ProductionFacts = {
 const judged = (change: Change) => runProductionChecks({ ...READY, ...change }, (command) => command);
 const forbidden = { unreadable: 'you may not' };
 const storage = { storageClassName: 'kept' };
+const sqlLayerKeys = { foreignKeys: { handledBy: 'SQL', childTables: ['app.c'] } };
 const unstarted = { bootstrap: undefined };
 const noDefault = { classes: [{ metadata: { name: 'kept' }, provisioner: 'any' }] };
 
 const inState = (reason: string): Change =>
   shop({}, { conditions: [...protection('True').conditions, { type: 'Ready', status: 'False', reason }] });
 const UNAPPLIED =
-  'unknown memory-limit, unknown requests, unknown backup, unknown restore, unknown scratch-class, unknown compression';
+  'unknown memory-limit, unknown requests, unknown backup, unknown restore, unknown compare-rows, unknown scratch-class, unknown compression';
 
 const CASES: readonly (readonly [string, Change, string])[] = [
   ['everything in place', {}, ''],
@@ -116,7 +117,36 @@ const CASES: readonly (readonly [string, Change, string])[] = [
   ['two zones', inZones('a', 'b', 'a'), 'no zones'],
   ['a node without a zone', inZones('a', 'b'), 'unknown zones'],
   ['no running members', onNodes(), 'unknown nodes, unknown zones'],
-  ['no backups', shop({ backup: undefined }), 'no backup, no restore'],
+  ['no backups', shop({ backup: undefined }), 'no backup, no restore, no compare-rows'],
+  ['no compareRows', shop({ backup: { ...backup, compareRows: false } }), 'no compare-rows'],
+  [
+    'a verification that compared no rows',
+    shop({}, { backup: { lastVerified, notCompared: { message: 'locked' } } }),
+    'no compare-rows',
+  ],
+  ["InnoDB's foreign keys", shop({}, { foreignKeys: { handledBy: 'InnoDB' } }), ''],
+  ['foreign keys of the SQL layer', shop({}, sqlLayerKeys), 'no foreign-keys'],
+  [
+    'chosen foreign keys of the SQL layer',
+    shop({ config: { 'skip-innodb-native-foreign-keys': true } }, sqlLayerKeys),
+    '',
+  ],
+  ['no foreign key for the SQL layer to handle', shop({}, { foreignKeys: { handledBy: 'SQL' } }), ''],
+  [
+    'members that differ in their foreign keys',
+    shop({}, { foreignKeys: { handledBy: 'Mixed' } }),
+    'no foreign-keys',
+  ],
+  [
+    "cascade triggers with InnoDB's foreign keys",
+    shop({ config: { enable_cascade_triggers: 'ON' } }, { foreignKeys: { handledBy: 'InnoDB' } }),
+    'no foreign-keys',
+  ],
+  [
+    'no report on the foreign keys of 9.7',
+    shop({}, { members: [{ state: 'ONLINE', version: '9.7.4' }] }),
+    'unknown foreign-keys',
+  ],
   ['Protected=False', shop({}, protection('False')), 'no backup'],
   ['Protected=Unknown', shop({}, protection('Unknown')), 'unknown backup'],
   ['a stale status', shop({}, { observedGeneration: 1 }), UNAPPLIED],

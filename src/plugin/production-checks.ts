@@ -11,6 +11,9 @@ import { traitsOf } from '../api/state-traits.ts';
 import { timestamp } from '../api/timestamp.ts';
 import { nextRun } from '../backup/status/next-cron-run.ts';
 import { turnsOn } from '../mysql/config/validate-and-render-options.ts';
+import { wantsSqlLayerKeys } from '../mysql/foreign-keys/configured-keys.ts';
+import { foreignKeyRisk } from '../mysql/foreign-keys/describe-risk.ts';
+import { canChooseForeignKeys } from '../mysql/foreign-keys/marker.ts';
 import { defaultClassOf } from './default-storage-class.ts';
 import type { ProductionFacts } from './production-check-inputs.ts';
 
@@ -76,6 +79,7 @@ const CHECKS: Readonly<Record<string, ProductionCheck>> = {
   zones: (facts) => placement(facts, (hosts) => zones(facts, hosts)),
   backup: onceApplied(backup),
   restore: onceApplied(restore),
+  'compare-rows': onceApplied(compareRows),
   'storage-class': storageClass,
   'scratch-class': onceApplied(scratchClass),
   'sharing-limits': (facts, typed) =>
@@ -83,6 +87,7 @@ const CHECKS: Readonly<Record<string, ProductionCheck>> = {
       ? onceApplied(sharingLimits)(facts, typed)
       : ok('no other namespace is admitted'),
   compression: onceApplied(compression),
+  'foreign-keys': foreignKeys,
   restart,
   alerts,
   'admission-policy': admissionPolicy,
@@ -246,6 +251,24 @@ function restore(
       );
 }
 
+/** Checks that restores are compared with the live rows. A restore can succeed and still have other rows. */
+function compareRows({ mysql: { spec, status } }: ProductionFacts): Verdict {
+  if (!spec.backup?.compareRows || !spec.backup.verify)
+    return no(
+      spec.size === 1
+        ? 'a single member has no second copy, and no restore is compared with its rows'
+        : 'no restore is compared with the live rows',
+      `Set spec.backup.compareRows to true${spec.backup?.verify ? '' : ', and a schedule in spec.backup.verify'}`,
+    );
+  const { lastCompared, notCompared } = status?.backup ?? {};
+  if (notCompared)
+    return no(
+      `the last verification compared no rows: ${notCompared.message}`,
+      'Remove that cause, and verify again',
+    );
+  return ok(lastCompared ? `last equal at ${lastCompared.time}` : 'the next verification compares the rows');
+}
+
 function storageClass({ mysql: { spec, status }, classes }: ProductionFacts): Verdict {
   const missing = no(`a member's claim names no class, and ${NO_DEFAULT_CLASS}`, NO_DEFAULT_CLASS_REMEDY);
   // The status comes first, because a claim from an earlier Mysql does not get the class that the spec names.
@@ -293,6 +316,20 @@ function compression({ mysql: { spec, status } }: ProductionFacts): Verdict {
   return no(
     'all transactions are compressed, so one that passes the size limit can exhaust the memory of every secondary',
     'Remove binlog_transaction_compression from spec.config, and set it only in the session of a backfill',
+  );
+}
+
+function foreignKeys({ mysql: { spec, status } }: ProductionFacts): Verdict {
+  const keys = status?.foreignKeys;
+  const risk = foreignKeyRisk(keys, spec.config);
+  if (risk) return no(risk.problem, risk.remedy);
+  if (!keys)
+    return status?.members?.some(({ version }) => version && canChooseForeignKeys(version))
+      ? unknown('no member has reported their kind', 'Check again while all members run')
+      : ok('no member reports MySQL 9.6 or later');
+  if (keys.handledBy === 'InnoDB') return ok('InnoDB handles them');
+  return ok(
+    wantsSqlLayerKeys(spec.config) ? "spec.config has chosen the SQL layer's keys" : 'no table has one',
   );
 }
 

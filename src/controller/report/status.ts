@@ -21,6 +21,7 @@ import { backupStatus } from '../features/backup/report.ts';
 import { comparisonStatus } from '../features/comparison/report.ts';
 import { componentsStatus } from '../features/components/report.ts';
 import { followStatus } from '../features/follow/report.ts';
+import { foreignKeysStatus } from '../features/keys/report.ts';
 import { poolerStatus } from '../features/pooler/report.ts';
 import { sleepStatus } from '../features/sleep/report.ts';
 import { unloggedStatus } from '../features/unlogged/report.ts';
@@ -99,6 +100,7 @@ const FRAGMENTS: readonly StatusFragment[] = [
   comparisonStatus,
   componentsStatus,
   followStatus,
+  foreignKeysStatus,
   poolerStatus,
   sleepStatus,
   unloggedStatus,

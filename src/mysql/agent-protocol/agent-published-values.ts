@@ -9,6 +9,7 @@ import { hashingInTables, installed } from './component-codecs.ts';
 import { configReport } from './config-result-codec.ts';
 import { crashes } from './crash-history-codec.ts';
 import { followerChannelStatusCodec } from './follower-channel-status-codec.ts';
+import { foreignKeys } from './foreign-keys-codec.ts';
 import { notIdleReasonsCodec } from './idle-detection-codecs.ts';
 import { idleLockHolderCodec } from './idle-lock-holder-codec.ts';
 import { incompleteFullTextTables } from './incomplete-full-text-indexes-codec.ts';
@@ -71,6 +72,7 @@ const CODECS = {
   rejected_write_set: wholeNumber,
   installed,
   hashing_in_tables: hashingInTables,
+  foreign_keys: foreignKeys,
   crashes,
   recovered_full_text: incompleteFullTextTables,
   awaits_restart: wordList,

@@ -2,7 +2,10 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { conditionOf } from '../../../src/api/mysql.ts';
+import { findWarnings } from '../../../src/event-source/find-warnings.ts';
+import { Selection } from '../../../src/event-source/log/selection.ts';
 import { CREATE_MARKER } from '../../../src/mysql/foreign-keys/marker.ts';
+import { Session } from '../../../src/mysql/sql/session.ts';
 import { eventually, eventuallyPasses } from '../../support/eventually.ts';
 import { ACCESS, answers, Machine, membersOf, ROOT_PASSWORD } from '../support/group.ts';
 import { BEFORE, INSTALLED, noBefore, without } from '../support/installation.ts';
@@ -92,6 +95,20 @@ describe('a Mysql whose data have run with the foreign keys of the SQL layer', {
     await eventuallyPasses('the status follows', 60, async () =>
       assert.deepEqual((await statusAfterReconcile())?.foreignKeys, { handledBy: 'InnoDB' }),
     );
+  });
+
+  test("with InnoDB's keys, a source warns that cascades have no events", async () => {
+    using server = await Session.open({
+      host: '127.0.0.1',
+      port: added.port,
+      user: 'root',
+      password: ROOT_PASSWORD,
+      ssl: { rejectUnauthorized: false },
+      timeout: 60_000,
+    });
+    const settings = { tables: ['app.*'], excludeColumns: [] };
+    const warnings = await findWarnings(server, settings, new Selection(settings, false));
+    assert.match(warnings.join(), /without an event.*: app\.c\.$/);
   });
 
   test("a Job's copy keeps the keys that its donor ran with, without the donor's spec.config", async () => {

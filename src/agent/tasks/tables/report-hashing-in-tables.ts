@@ -4,35 +4,17 @@
  */
 import { MAX_HASHING_USES } from '../../../mysql/agent-protocol/component-codecs.ts';
 import { canUpgradePastMd5 } from '../../../mysql/components/classic-hashing.ts';
-import { Background } from '../background-runner.ts';
 import type { Context, Task } from '../task-types.ts';
 import type { TableFindings } from './scan-findings.ts';
+import { searchingAfterScans } from './search-after-scans.ts';
 
 export interface HashingPort {
   find(signal: AbortSignal): Promise<readonly string[]>;
 }
 
-export function reportingHashing(
-  { publish, repeat }: Context,
-  port: HashingPort,
-  findings: TableFindings,
-): Task {
-  const search = new Background<readonly string[]>();
-  /** The number of table scans when the last search began. Each scan follows some DDL. */
-  let searchedScans = 0;
-  let retryAt = -Infinity;
-
-  return ({ state, version, now }) => {
-    if (state !== 'ONLINE' || !canUpgradePastMd5(version) || search.isRunning) return;
-    const result = search.take();
-    if (result?.ok) publish('hashing_in_tables', { uses: result.value.slice(0, MAX_HASHING_USES) }, true);
-    else if (result) {
-      searchedScans = 0;
-      retryAt = now + repeat;
-      throw result.error;
-    }
-    if (findings.scans === searchedScans || now < retryAt) return;
-    searchedScans = findings.scans;
-    search.start((signal) => port.find(signal));
-  };
-}
+export const reportingHashing = (context: Context, port: HashingPort, findings: TableFindings): Task =>
+  searchingAfterScans(context, findings, {
+    appliesTo: canUpgradePastMd5,
+    find: (signal) => port.find(signal),
+    report: (uses) => context.publish('hashing_in_tables', { uses: uses.slice(0, MAX_HASHING_USES) }, true),
+  });

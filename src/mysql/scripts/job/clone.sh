@@ -57,12 +57,14 @@ ask() {
 # Checks that the donor's data is compatible. CLONE itself compares these variables too late or not at all.
 fits() {
   local name value own query="SHOW GLOBAL VARIABLES WHERE Variable_name IN ('collation_server', 'character_set_server'"
-  ask "$query, 'character_set_filesystem', 'innodb_data_file_path', 'innodb_page_size', 'lower_case_table_names')" || return
-  settings=''
+  ask "$query, 'character_set_filesystem', 'innodb_data_file_path', 'innodb_page_size', 'lower_case_table_names',
+'innodb_native_foreign_keys')" || return
+  settings='' native_keys=''
   while IFS=$'\t' read -r name value; do
     case $name in
       # Adopt the donor's character sets, which must match only during the clone.
       character_set_*|collation_*) settings+="SET GLOBAL $name = $(quoted "$value");" ;;
+      innodb_native_foreign_keys) native_keys=$value ;;
       *)
         own=${fixed#*"$name="}; own=${own%%$'\n'*}
         [ "$value" = "$own" ] || {
@@ -178,6 +180,7 @@ rm -rf "$RECIPIENT"
 # --- Check the copy.
 say 'starting a server on the copy'
 start_private "$COPY"
+[ -z "$native_keys" ] || own "$(copy_key_statements "$native_keys")"
 if is_foreign; then
   own "$bad_table"; [ -z "$answer" ] || give_up "$answer"
   # An external source may have no GTIDs. Add one, because the other members would otherwise consider this

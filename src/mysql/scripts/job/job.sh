@@ -104,7 +104,7 @@ private_config() {
 start_private() {
   DATA=$1
   private_config >"$RUN/my.cnf"
-  component_statements '' >"$RUN/start.sql"
+  { upgrade_key_statements; component_statements ''; } >"$RUN/start.sql"
   : >"$LOG"
   start_server >>"$LOG" 2>&1 || broken
   until [ -S "$SOCKET" ] && sql -e 'DO 0' 2>/dev/null; do
