@@ -4,7 +4,7 @@ import { after, before, describe, test } from 'node:test';
 import { conditionOf } from '../../../src/api/mysql.ts';
 import { findWarnings } from '../../../src/event-source/find-warnings.ts';
 import { Selection } from '../../../src/event-source/log/selection.ts';
-import { CREATE_MARKER } from '../../../src/mysql/foreign-keys/marker.ts';
+import { CREATE_MARKER, DROP_MARKER } from '../../../src/mysql/foreign-keys/marker.ts';
 import { Session } from '../../../src/mysql/sql/session.ts';
 import { eventually, eventuallyPasses } from '../../support/eventually.ts';
 import { ACCESS, answers, Machine, membersOf, ROOT_PASSWORD } from '../support/group.ts';
@@ -196,6 +196,12 @@ describe('data of MySQL 8.4', { skip }, () => {
     assert.equal(await isNative(old), true);
     await restart(old);
     assert.equal(await isNative(old), true);
+  });
+
+  test("keep the SQL layer's keys if they were upgraded without a marker, as by an earlier operator", async () => {
+    await old.sql('SET GLOBAL super_read_only = OFF', 'SET sql_log_bin = 0', DROP_MARKER);
+    await restart(old);
+    assert.equal(await isNative(old), false);
   });
 });
 
