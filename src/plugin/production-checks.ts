@@ -10,10 +10,10 @@ import { verifyName } from '../api/object-names-labels-and-ports.ts';
 import { traitsOf } from '../api/state-traits.ts';
 import { timestamp } from '../api/timestamp.ts';
 import { nextRun } from '../backup/status/next-cron-run.ts';
+import { wantsSqlLayerKeys } from '../mysql/config/configured-foreign-keys.ts';
+import { foreignKeyRisk } from '../mysql/config/foreign-key-risk.ts';
+import { canChooseForeignKeys } from '../mysql/config/foreign-keys-marker.ts';
 import { turnsOn } from '../mysql/config/validate-and-render-options.ts';
-import { wantsSqlLayerKeys } from '../mysql/foreign-keys/configured-keys.ts';
-import { foreignKeyRisk } from '../mysql/foreign-keys/describe-risk.ts';
-import { canChooseForeignKeys } from '../mysql/foreign-keys/marker.ts';
 import { defaultClassOf } from './default-storage-class.ts';
 import type { ProductionFacts } from './production-check-inputs.ts';
 

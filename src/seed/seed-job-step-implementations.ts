@@ -8,7 +8,7 @@ import { SHARED } from '../backup/job/context-and-shared-paths.ts';
 import type { TerminationMessage } from '../backup/status/termination-message.ts';
 import { Permanent } from '../errors.ts';
 import { prepareSession } from '../mysql/checksum/prepare-session.ts';
-import { CREATE_MARKER, canChooseForeignKeys, NATIVE_KEYS } from '../mysql/foreign-keys/marker.ts';
+import { CREATE_MARKER, canChooseForeignKeys, NATIVE_KEYS } from '../mysql/config/foreign-keys-marker.ts';
 import { parseGtidSet } from '../mysql/gtid.ts';
 import { errorNumberOf } from '../mysql/source/client-error-numbers.ts';
 import { QUERY_TIMEOUT_MS } from '../mysql/sql/queryable.ts';
@@ -51,8 +51,8 @@ async function openSession(connect: () => Promise<Session>): Promise<Session> {
 }
 
 /**
- * Marks the copy for InnoDB's own foreign keys if the source uses them, as a source without the variable does.
- * A promotion then does not change what REPLACE deletes.
+ * Marks the copy for InnoDB's own foreign keys if the source uses them, as a source without the variable
+ * does. A promotion then does not change what REPLACE deletes.
  */
 async function copyKindOfKeys(origin: Session, target: Session): Promise<void> {
   const [[, value] = []] = await origin.query(

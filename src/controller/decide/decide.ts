@@ -12,7 +12,7 @@ import { failingAgentMessages } from '../features/agent/decide-agent-failing-sta
 import { agentRollout } from '../features/agent/decide-rollout.ts';
 import { agentWarnings } from '../features/agent/decide-unparsable-value-warnings.ts';
 import { componentWarnings } from '../features/components/decide-warnings.ts';
-import { foreignKeyWarnings } from '../features/foreign-keys/decide-warnings.ts';
+import { foreignKeyWarnings } from '../features/keys/decide-warnings.ts';
 import { lagMessage } from '../features/lag/decide.ts';
 import { digestWarnings, memoryTableWarnings } from '../features/unlogged/decide.ts';
 import { resumeWrites, retainedShutdownRecord } from './archive-before-shutdown.ts';

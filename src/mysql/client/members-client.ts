@@ -13,8 +13,7 @@ import {
   killOverdueBlockers,
   type ServerSessions,
 } from '../activity/kill-overdue-switchover-blockers.ts';
-import { adoptForeignKeys, type MemberKeys, readMemberKeys } from '../foreign-keys/adopt-before-join.ts';
-import { canChooseForeignKeys } from '../foreign-keys/marker.ts';
+import { canChooseForeignKeys } from '../config/foreign-keys-marker.ts';
 import { hasPreemptiveGc, setPreemptiveGc } from '../group/certification-gc.ts';
 import { cloneThreshold, lastClone } from '../group/clone-status-and-threshold.ts';
 import { type CommunicationStack, currentStack, newestStack } from '../group/communication-stack.ts';
@@ -63,6 +62,7 @@ import { lockTimeoutFor } from '../sql/lock-timeouts.ts';
 import { type MemberSession, withMemberSession } from '../sql/member-session.ts';
 import { quoteText } from '../sql/quote.ts';
 import { Session } from '../sql/session.ts';
+import { adoptForeignKeys, type MemberKeys, readMemberKeys } from './adopt-foreign-keys.ts';
 import { loadAwareTimeout, MAX_TIMEOUT_FACTOR } from './load-aware-timeout.ts';
 import { agentReachesPeer } from './probe-peer-through-agent.ts';
 

@@ -7,7 +7,7 @@
  */
 
 import { storageSettingsLine } from '../agent-protocol/volume-settings-and-usage-codecs.ts';
-import { wantsSqlLayerKeys } from '../foreign-keys/configured-keys.ts';
+import { wantsSqlLayerKeys } from './configured-foreign-keys.ts';
 import { type Config, optionLines } from './validate-and-render-options.ts';
 
 /**
@@ -72,8 +72,8 @@ function heapLimit(config: Config): string {
  * backup and restore Jobs run. The full my.cnf would turn on the binary log, so each member would start with
  * transactions of its own.
  *
- * The line on foreign keys repeats MySQL's default. It keeps scripts/lib/foreign-keys.sh from marking new data
- * for InnoDB's own keys.
+ * The line on foreign keys repeats MySQL's default. It keeps scripts/lib/foreign-keys.sh from marking new
+ * data for InnoDB's own keys.
  */
 export const initCnf = (config: Config): string =>
   [

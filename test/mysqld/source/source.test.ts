@@ -27,7 +27,8 @@ describe('a source', { skip: noMysqld || without('sources', '8.0.20') }, () => {
 
   before(async () => {
     machine = await Machine.create();
-    // Only the SQL layer's foreign keys have events for cascades. upgrade/foreign-keys.test.ts has the other kind.
+    // Only the SQL layer's foreign keys have events for cascades. The other kind is tested in
+    // upgrade/foreign-keys.test.ts.
     machine.settings = ['loose_innodb_native_foreign_keys = OFF'];
     primary = await machine.started(0);
     await primary.sql('SET GLOBAL read_only = OFF');

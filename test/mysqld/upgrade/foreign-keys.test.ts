@@ -4,7 +4,7 @@ import { after, before, describe, test } from 'node:test';
 import { conditionOf } from '../../../src/api/mysql.ts';
 import { findWarnings } from '../../../src/event-source/find-warnings.ts';
 import { Selection } from '../../../src/event-source/log/selection.ts';
-import { CREATE_MARKER, DROP_MARKER } from '../../../src/mysql/foreign-keys/marker.ts';
+import { CREATE_MARKER, DROP_MARKER } from '../../../src/mysql/config/foreign-keys-marker.ts';
 import { Session } from '../../../src/mysql/sql/session.ts';
 import { eventually, eventuallyPasses } from '../../support/eventually.ts';
 import { ACCESS, answers, Machine, membersOf, ROOT_PASSWORD } from '../support/group.ts';

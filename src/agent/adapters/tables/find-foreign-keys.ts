@@ -1,6 +1,6 @@
 /** Reads the server's kind of foreign keys, and finds the tables that have keys of the SQL layer. */
 import { MAX_CHILD_TABLES } from '../../../mysql/agent-protocol/foreign-keys-codec.ts';
-import { NATIVE_KEYS } from '../../../mysql/foreign-keys/marker.ts';
+import { NATIVE_KEYS } from '../../../mysql/config/foreign-keys-marker.ts';
 import { shownTable } from '../../../mysql/sql/catalog.ts';
 import type { ForeignKeysPort } from '../../tasks/tables/report-foreign-keys.ts';
 import type { PodContext } from '../shared-dependencies.ts';

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Starts each server with the kind of foreign keys that its data have had (docs/adr/0051). Data that use
 # InnoDB's own keys have an empty tablespace as a marker, because clones and backups copy no plain files.
-# src/mysql/foreign-keys/marker.ts has the same names.
+# src/mysql/config/foreign-keys-marker.ts has the same names.
 KEYS_TABLESPACE=mysql_operator_native_foreign_keys
 KEYS_FILE='native-foreign-keys.ibd'
 CREATE_KEYS_MARKER="CREATE TABLESPACE $KEYS_TABLESPACE ADD DATAFILE '$KEYS_FILE' ENGINE = InnoDB"
@@ -26,7 +26,7 @@ upgrade_key_statements() {
     procedure_statements mark_foreign_keys "BEGIN DECLARE CONTINUE HANDLER FOR SQLEXCEPTION DO 0;$CREATE_KEYS_MARKER;END"
 }
 
-# Prints the option file that gives a member its kind of keys. It comes before spec.config, which overrides it.
+# Prints the option file that gives a member its kind of keys. spec.config comes later, and wins.
 key_options() {
   local value=OFF
   [[ ! -e $DATA/$KEYS_FILE && ! -e $DATA/$KEYS_DUE ]] || value=ON

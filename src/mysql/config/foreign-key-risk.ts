@@ -1,12 +1,12 @@
 /** Words the risk that a Mysql runs with its kind of foreign keys, for its status and for the plugin. */
 import type { MysqlStatus } from '../../api/mysql.ts';
-import type { Config } from '../config/validate-and-render-options.ts';
 import {
   configuredNativeKeys,
   keysEntry,
   wantsCascadeTriggers,
   wantsSqlLayerKeys,
-} from './configured-keys.ts';
+} from './configured-foreign-keys.ts';
+import type { Config } from './validate-and-render-options.ts';
 
 export interface Risk {
   /** A sentence without its full stop, which begins in lower case. */

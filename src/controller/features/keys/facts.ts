@@ -2,7 +2,7 @@
 import type { MysqlStatus } from '../../../api/mysql.ts';
 import { readValue } from '../../../mysql/agent-protocol/agent-published-values.ts';
 import { MAX_CHILD_TABLES } from '../../../mysql/agent-protocol/foreign-keys-codec.ts';
-import { canChooseForeignKeys } from '../../../mysql/foreign-keys/marker.ts';
+import { canChooseForeignKeys } from '../../../mysql/config/foreign-keys-marker.ts';
 import type { Facts } from '../../facts/facts.ts';
 
 /** Combines the reports of the ONLINE members. While none reports, as during sleep, the status holds. */

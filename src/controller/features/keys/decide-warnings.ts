@@ -1,5 +1,5 @@
 /** Warns about the risk of the members' kind of foreign keys. The warning does not change the state. */
-import { foreignKeyRisk } from '../../../mysql/foreign-keys/describe-risk.ts';
+import { foreignKeyRisk } from '../../../mysql/config/foreign-key-risk.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { foreignKeysOf } from './facts.ts';
 

@@ -3,9 +3,15 @@
  * and recovery from the binary log would leave it at that. A failover would then change what REPLACE deletes.
  */
 import { Retryable } from '../../errors.ts';
+import {
+  CREATE_MARKER,
+  canChooseForeignKeys,
+  DROP_MARKER,
+  hasMarker,
+  NATIVE_KEYS,
+} from '../config/foreign-keys-marker.ts';
 import { OWN_LOG_OFF } from '../report/unlogged-writes.ts';
 import type { MemberSession } from '../sql/member-session.ts';
-import { CREATE_MARKER, canChooseForeignKeys, DROP_MARKER, hasMarker, NATIVE_KEYS } from './marker.ts';
 
 /** What one member of a group says about its foreign keys. */
 export interface MemberKeys {

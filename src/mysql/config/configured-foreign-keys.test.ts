@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { initCnf } from '../config/my-cnf.ts';
+import { initCnf } from './my-cnf.ts';
 
 test("init.cnf names innodb_native_foreign_keys exactly if spec.config asks for the SQL layer's keys, in any spelling", () => {
   const cases = [
