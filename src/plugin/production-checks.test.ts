@@ -124,6 +124,17 @@ const CASES: readonly (readonly [string, Change, string])[] = [
     shop({}, { backup: { lastVerified, notCompared: { message: 'locked' } } }),
     'no compare-rows',
   ],
+  ['no standing comparison', shop({ rowComparison: { timePercent: 0 } }), 'no equal-members'],
+  [
+    'a table that cannot be compared',
+    shop({}, { rowComparison: { notCompared: 'app.t: it is locked' } }),
+    'no equal-members',
+  ],
+  [
+    'members that differ',
+    shop({}, { rowComparison: { differences: [{ name: 'shop-1', tables: 'app.t' }] } }),
+    'no equal-members',
+  ],
   ["InnoDB's foreign keys", shop({}, { foreignKeys: { handledBy: 'InnoDB' } }), ''],
   ['foreign keys of the SQL layer', shop({}, sqlLayerKeys), 'no foreign-keys'],
   [

@@ -80,6 +80,7 @@ const CHECKS: Readonly<Record<string, ProductionCheck>> = {
   backup: onceApplied(backup),
   restore: onceApplied(restore),
   'compare-rows': onceApplied(compareRows),
+  'equal-members': equalMembers,
   'storage-class': storageClass,
   'scratch-class': onceApplied(scratchClass),
   'sharing-limits': (facts, typed) =>
@@ -267,6 +268,25 @@ function compareRows({ mysql: { spec, status } }: ProductionFacts): Verdict {
       'Remove that cause, and verify again',
     );
   return ok(lastCompared ? `last equal at ${lastCompared.time}` : 'the next verification compares the rows');
+}
+
+/** Checks that the standing comparison of a group runs, covers all tables, and has found no difference. */
+function equalMembers({ mysql: { spec, status } }: ProductionFacts): Verdict {
+  const { differences: [difference] = [], notCompared, equalUntil } = status?.rowComparison ?? {};
+  if (spec.size === 1) return ok('a single member has no other to compare with');
+  if (difference)
+    return no(
+      `${difference.name} differs in ${difference.tables}`,
+      'Follow the message of the Ready condition',
+    );
+  if (spec.rowComparison?.timePercent === 0)
+    return no("the members' rows are not compared", 'Remove spec.rowComparison.timePercent');
+  if (notCompared)
+    return no(
+      `the members cannot be compared: ${notCompared}`,
+      'Remove that cause, or list the table in spec.rowComparison.acceptedTables',
+    );
+  return ok(equalUntil ? `equal up to ${equalUntil}` : 'no difference is known');
 }
 
 function storageClass({ mysql: { spec, status }, classes }: ProductionFacts): Verdict {
