@@ -1505,6 +1505,8 @@ spec:
                           name: { type: string, description: Pod name. }
                           from: { type: string, description: The primary with which the member was compared. }
                           tables: { type: string, description: "The first tables that differ, each with a column if one is known." }
+                          names: { type: array, description: "Internal. All tables that differ, if they are at most five.", items: { type: string } }
+                          differsAfter: { type: integer, format: int64, description: "Internal. Up to when those tables were equal, in milliseconds since the epoch." }
                           uuid: { type: string, description: Internal. The member's server_uuid. A new volume invalidates the entry. }
                           clonedAt: { type: integer, format: int64, description: "Internal. When the member was last cloned, in milliseconds since the epoch. A later clone invalidates the entry." }
                     divergences:

@@ -1985,6 +1985,14 @@ from: string
  */
 tables: string
 /**
+ * Internal. All tables that differ, if they are at most five.
+ */
+names?: string[]
+/**
+ * Internal. Up to when those tables were equal, in milliseconds since the epoch.
+ */
+differsAfter?: number
+/**
  * Internal. The member's server_uuid. A new volume invalidates the entry.
  */
 uuid: string

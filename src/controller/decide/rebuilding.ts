@@ -60,7 +60,7 @@ export function memberToRebuild(facts: Facts): RespondingMember | undefined {
  * first. Another leaves only while all others are ONLINE, and while no backup may occupy the donor.
  */
 function differingToRebuild(able: readonly RespondingMember[], facts: Facts): RespondingMember | undefined {
-  const { comparison, memberViews, observed } = facts;
+  const { comparison, memberViews, staying, observed } = facts;
   const due = able.filter(
     (view) =>
       comparison.differing.includes(view) &&
@@ -68,8 +68,9 @@ function differingToRebuild(able: readonly RespondingMember[], facts: Facts): Re
       !differenceRebuildObstacle(view, facts),
   );
   if (due.length === 0) return undefined;
-  const mayLeave =
-    memberViews.every(({ steady }) => steady) && runningPods(observed.jobs.pods, 'backup').length === 0;
+  // A member that a scale-down is waiting to remove does not count, unless the group still lists it.
+  const isWhole = memberViews.every((view) => view.steady || !(view.listed || staying.includes(view)));
+  const mayLeave = isWhole && runningPods(observed.jobs.pods, 'backup').length === 0;
   return due.find(({ listed }) => !listed) ?? (mayLeave ? due[0] : undefined);
 }
 

@@ -31,8 +31,6 @@ export interface SecondaryFindings {
    * primary, which therefore has the rows that clients saw.
    */
   readonly equalUntil?: number;
-  /** True if the secondary is ONLINE, and the agent has tried to compare each table with it. */
-  readonly isCovered?: true;
   /** The number of tables that differ, of which `tables` names the first few. */
   readonly count: number;
   readonly tables: readonly DifferingTable[];
@@ -41,9 +39,11 @@ export interface SecondaryFindings {
 }
 
 export interface RowComparisonReport {
+  /** When this agent first saw its member as the primary, in milliseconds since the epoch. */
+  readonly startedAt?: number;
   /**
-   * The primary's GTID set when this agent first saw it as the primary. It committed all later transactions
-   * itself. The set is absent if it is very long.
+   * The primary's GTID set at that time. It committed all later transactions itself. The set is absent if it
+   * is very long.
    */
   readonly executedAtStart?: string;
   readonly secondaries: readonly SecondaryFindings[];
@@ -73,6 +73,9 @@ const isSecondary = (one: unknown): boolean =>
   isListOf(one.tables, isTable);
 
 export const rowComparisonReport = json<RowComparisonReport>(
-  ({ executedAtStart = '', secondaries, notCompared = '' }) =>
-    isText(executedAtStart) && isText(notCompared) && isListOf(secondaries, isSecondary),
+  ({ startedAt = 0, executedAtStart = '', secondaries, notCompared = '' }) =>
+    isNumber(startedAt) &&
+    isText(executedAtStart) &&
+    isText(notCompared) &&
+    isListOf(secondaries, isSecondary),
 );

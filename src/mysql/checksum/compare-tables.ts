@@ -24,7 +24,7 @@ import {
   settleAllOrThrow,
   Undecided,
 } from './compare-range.ts';
-import { isDiscarded, TABLESPACE_DISCARDED } from './discarded-tablespace.ts';
+import { isDiscardedOnAll } from './discarded-tablespace.ts';
 import { prefetchDefinitions } from './prefetch-definitions.ts';
 import { prepareSession } from './prepare-session.ts';
 import { checksumOfTable, type RowChecksum, Unreadable } from './row-checksum.ts';
@@ -256,8 +256,13 @@ async function unlessAllDiscarded(
   { original, copies }: Servers,
   name: TableName,
 ): Promise<RowsRead> {
-  if (serverError(error) !== TABLESPACE_DISCARDED) throw error;
-  if ((await settleAllOrThrow([original, ...copies].map(({ db }) => isDiscarded(db, name)))).includes(false))
+  if (
+    !(await isDiscardedOnAll(
+      error,
+      [original, ...copies].map(({ db }) => db),
+      name,
+    ))
+  )
     throw error;
   return { total: [] };
 }

@@ -9,15 +9,20 @@ import { serverError } from '../sql/classify-errors.ts';
 import { QUERY_TIMEOUT_MS } from '../sql/queryable.ts';
 import { quoteText } from '../sql/quote.ts';
 import { type Server, type Servers, settleAllOrThrow, Undecided } from './compare-range.ts';
+import { isDiscardedOnAll, TABLESPACE_DISCARDED } from './discarded-tablespace.ts';
 import { queryGtidExecuted } from './prepare-session.ts';
 import { checksumOfRange, type RowChecksum, sameChecksum, Unreadable } from './row-checksum.ts';
-import { type Range, ranges, rowsPerRange, WHOLE } from './split-key-ranges.ts';
+import { presentRange, type Range, ranges, rowsPerRange, WHOLE } from './split-key-ranges.ts';
 
 /** The place in a table at which a comparison goes on. */
 export interface Cursor {
-  /** The key to which `after` belongs. If DDL has changed the key, the table is read from its start again. */
+  /**
+   * The key to which the bounds belong. If DDL has changed the key, the table is read from its start again.
+   */
   readonly key: string;
+  /** The bounds of the rows that the scan has yet to read. */
   readonly after: Range['after'];
+  readonly upTo?: Range['upTo'];
 }
 
 export interface RangeResult<Copy = Server> {
@@ -49,6 +54,8 @@ const ER_LOCK_WAIT_TIMEOUT = 1205;
 const CATCH_UP_SECONDS = 20;
 /** The number of parts into which a range with a mismatch is split. */
 const PARTS = 16;
+/** The number of times that a range is split. Only a part that keeps growing is not one row by then. */
+const MAX_DEPTH = 8;
 /**
  * The number of readings in which a row must differ, with none in which it agrees. One such reading proves
  * nothing, because the value may have changed and changed back. If the readings are independent, even the
@@ -71,6 +78,8 @@ export async function awaitTransactions({ name, db }: Server, gtids: string): Pr
 /**
  * Compares the range of a table that begins at `cursor`, or its first range. A table that cannot be read gets
  * a `doubt`. Rejects if a session ends, and with Undecided if a server lags.
+ *
+ * A scan ends at the highest key that existed when it began. Otherwise it could chase new rows for ever.
  */
 export async function compareNextRange(
   servers: Servers,
@@ -79,21 +88,23 @@ export async function compareNextRange(
   pacing: Pacing,
 ): Promise<RangeResult> {
   const { db } = servers.original;
+  const sessions = [db, ...servers.copies.map((copy) => copy.db)];
   try {
     const table = await describeTable(db, name);
     if (!table) return { differing: new Map(), doubt: 'it was dropped or renamed', hasFailed: true };
     const key = JSON.stringify(table.key ?? null);
     const size = rowsPerRange(table);
-    const rest = { ...WHOLE, after: cursor?.key === key ? cursor.after : undefined };
-    const { value: range = WHOLE } = await ranges(db, table, size, rest).next();
+    const { after, upTo } = cursor?.key === key ? cursor : await presentRange(sessions, table);
+    const { value: range = WHOLE } = await ranges(db, table, size, { ...WHOLE, after, upTo }).next();
     const search = new DifferenceSearch(servers, table, pacing);
     await search.compare(range, size);
     return {
       differing: search.differing,
       ...(search.doubt && { doubt: search.doubt }),
-      ...(range.upTo && { next: { key, after: range.upTo } }),
+      ...(`${range.upTo}` !== `${upTo}` && { next: { key, after: range.upTo, upTo } }),
     };
   } catch (error) {
+    if (await isDiscardedOnAll(error, sessions, name)) return { differing: new Map() };
     return { differing: new Map(), doubt: doubtOf(error), hasFailed: true };
   }
 }
@@ -103,7 +114,8 @@ function doubtOf(error: unknown): string {
   if (error instanceof Unreadable) return error.message;
   const number = serverError(error);
   if (number === undefined) throw error;
-  return number === ER_LOCK_WAIT_TIMEOUT ? 'it is locked' : `reading it fails with error ${number}`;
+  if (number === TABLESPACE_DISCARDED) return 'its tablespace is discarded on some members or partitions';
+  return number === ER_LOCK_WAIT_TIMEOUT ? 'it is locked' : `reading it fails with MySQL error ${number}`;
 }
 
 /** Searches one range of a table for a row that differs on each secondary. */
@@ -123,28 +135,36 @@ class DifferenceSearch {
   }
 
   /** Compares a range of about `size` rows on the secondaries that are not known to differ yet. */
-  async compare(range: Range, size: number, among = this.#copies): Promise<void> {
+  async compare(range: Range, size: number, among = this.#copies, depth = 0): Promise<void> {
     const copies = among.filter((copy) => !this.differing.has(copy));
     if (copies.length === 0) return;
     const reading = await this.#readTogether(range, copies);
     await this.#pacing.pace();
     const suspects = reading?.mismatching ?? copies;
     if (suspects.length === 0) return;
-    if (await this.#compareParts(range, reading?.rows ?? size, suspects)) return;
+    const rows = reading?.rows ?? size;
+    const parts = depth < MAX_DEPTH ? await this.#partsOf(range, rows) : [];
+    for (const part of parts) await this.compare(part, Math.ceil(rows / parts.length), suspects, depth + 1);
+    if (parts.length > 0) return;
     if (reading) for (const copy of suspects) await this.#prove(range, copy);
-    else this.doubt = `rows that its key cannot split take more than ${MAX_READ_MS / 1_000} s to read`;
+    else
+      this.doubt = `a part of it takes more than ${MAX_READ_MS / 1_000} s to read, and cannot be split further. A primary key that begins with an ENUM, a SET or a prefix has that effect`;
   }
 
-  /** Compares the range in smaller parts. Returns false if it cannot be split. */
-  async #compareParts(range: Range, rows: number, copies: readonly Server[]): Promise<boolean> {
-    if (rows <= 1) return false;
+  /**
+   * Splits a range of about `rows` rows, or returns no part if it cannot be split. All bounds are read before
+   * any part is compared, so that concurrent inserts cannot keep adding parts.
+   */
+  async #partsOf(range: Range, rows: number): Promise<Range[]> {
+    if (rows <= 1) return [];
     const size = Math.ceil(rows / PARTS);
-    for await (const part of ranges(this.#original.db, this.#table, size, range)) {
-      if (part.condition === range.condition) return size > 1 && this.#compareParts(range, size, copies);
-      await this.compare(part, size, copies);
-      if (copies.every((copy) => this.differing.has(copy))) break;
+    const parts: Range[] = [];
+    // The last of the parts takes whatever has been inserted since the rows were counted.
+    for await (const part of ranges(this.#original.db, this.#table, size, range, 2 * PARTS)) {
+      if (part.condition === range.condition) return this.#partsOf(range, size);
+      parts.push(part);
     }
-    return true;
+    return parts;
   }
 
   /**

@@ -6,11 +6,22 @@ import { quoteName, quoteText } from '../sql/quote.ts';
 
 export const TABLESPACE_DISCARDED = 1814;
 
+/** True if a read has failed with `error` only because no server has the table's tablespace. */
+export async function isDiscardedOnAll(
+  error: unknown,
+  servers: readonly Queryable[],
+  table: TableName,
+): Promise<boolean> {
+  if (serverError(error) !== TABLESPACE_DISCARDED) return false;
+  for (const db of servers) if (!(await isDiscarded(db, table))) return false;
+  return true;
+}
+
 /**
  * True if the tablespaces of all the table's partitions are discarded. A failed read of the table does not
  * prove that, because one discarded partition makes it fail while the others still have rows.
  */
-export async function isDiscarded(db: Queryable, table: TableName): Promise<boolean> {
+async function isDiscarded(db: Queryable, table: TableName): Promise<boolean> {
   const parts = await db.query(
     `SELECT COALESCE(SUBPARTITION_NAME, PARTITION_NAME, '') FROM information_schema.PARTITIONS
       WHERE TABLE_SCHEMA = ${quoteText(table.schema)} AND TABLE_NAME = ${quoteText(table.name)}`,

@@ -31,19 +31,25 @@ export const rowsPerRange = ({ rows, bytes }: Table): number =>
     ? Math.max(10, Math.min(MAX_ROWS, Math.floor((MAX_BYTES * rows) / bytes)))
     : CAUTIOUS_ROWS;
 
-/** Splits the range `within` into ranges of about `rows` rows. Always yields at least one range. */
+/**
+ * Splits the range `within` into ranges of about `rows` rows. Yields at least one range and at most `most`,
+ * of which the last takes the rest.
+ */
 export async function* ranges(
   db: Queryable,
   table: Table,
   rows = rowsPerRange(table),
   within: Range = WHOLE,
+  most = Number.POSITIVE_INFINITY,
 ): AsyncGenerator<Range> {
   if (!table.key) return yield within;
   const { index, columns } = table.key;
   const names = columns.map(({ name }) => quoteName(name));
   let size = rows;
+  let left = most;
   for (let after = within.after; ; ) {
     const rest = rangeOf(names, after, within.upTo);
+    if (left === 1) return yield rest;
     const [bound, next] = await db.query(
       `SELECT ${columns.map(asBound)} FROM ${quoteTable(table)} FORCE INDEX (${quoteName(index)}) WHERE ${rest.condition}
         ORDER BY ${names} LIMIT ${size - 1}, 2`,
@@ -59,9 +65,32 @@ export async function* ranges(
     // cause an endless loop.
     if (`${upTo}` === `${after}`) return yield rest;
     yield rangeOf(names, after, upTo);
+    left -= 1;
     after = upTo;
     size = rows;
   }
+}
+
+/**
+ * Returns the range up to the highest key that any of the servers has now. Later inserts at the table's end
+ * fall outside it. The range is unbounded if the table is empty or that key cannot be a bound.
+ */
+export async function presentRange(servers: readonly Queryable[], table: Table): Promise<Range> {
+  if (!table.key) return WHOLE;
+  const { index, columns } = table.key;
+  const names = columns.map(({ name }) => quoteName(name));
+  let highest: Bound | undefined;
+  for (const db of servers) {
+    const [last] = await db.query(
+      `SELECT ${columns.map(asBound)} FROM ${quoteTable(table)} FORCE INDEX (${quoteName(index)}) WHERE ${rangeOf(names, highest, undefined).condition}
+        ORDER BY ${names.map((name) => `${name} DESC`)} LIMIT 1`,
+      QUERY_TIMEOUT_MS,
+    );
+    if (!last) continue;
+    if (columns.some((column, at) => holdsSurrogate(column, last[at] ?? ''))) return WHOLE;
+    highest = columns.map((column, at) => literalOf(column, last[at] ?? ''));
+  }
+  return rangeOf(names, undefined, highest);
 }
 
 const isNumber = (column: Column): boolean =>

@@ -18,6 +18,8 @@ export interface Survey {
   readonly executed: string;
   /** The InnoDB tables of the primary, by their quoted names. */
   readonly tables: ReadonlyMap<string, SurveyedTable>;
+  /** The ids of the prepared XA transactions as one text, which is empty if there is none. */
+  readonly prepared: string;
   /** The quoted names of the parent and the child of each foreign key that changes the child's rows. */
   readonly cascades: readonly (readonly [parent: string, child: string])[];
 }
@@ -29,8 +31,8 @@ export const MAX_TABLES = 20_000;
 const SELECT = `SELECT /*+ MAX_EXECUTION_TIME(${QUERY_TIMEOUT_MS}) */`;
 const SYSTEM = SYSTEM_SCHEMAS.map(quoteText).join();
 /**
- * Each ALTER TABLE renews CREATE_TIME. That has whole seconds, so a very recent value may hide a second
- * statement, and is marked. It then changes once more when the mark goes.
+ * Each ALTER TABLE renews CREATE_TIME, but two within one second give the same value. So a value of the last
+ * second gets a `+`, and the table looks altered once more at the next survey.
  */
 const TABLES = `${SELECT} TABLE_SCHEMA, TABLE_NAME, CONCAT(UNIX_TIMESTAMP(CREATE_TIME), IF(CREATE_TIME >= NOW() - INTERVAL 1 SECOND, '+', '')),
     CREATE_OPTIONS LIKE '%partitioned%'
@@ -88,5 +90,6 @@ export async function surveyWrites({ original, copies }: Servers): Promise<Surve
   const cascades = (await query(CASCADES)).map(
     ([parentSchema, parent, schema, child]) => [keyOf(parentSchema, parent), keyOf(schema, child)] as const,
   );
-  return { executed, tables, cascades };
+  const prepared = (await query('XA RECOVER CONVERT XID')).join(' ');
+  return { executed, tables, prepared, cascades };
 }

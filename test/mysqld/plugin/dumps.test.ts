@@ -33,7 +33,9 @@ describe('dumps', { skip: noMysqld || requiresKubectl() || without('backup lock'
     );
   const waiting = (state: string) =>
     eventually(state, 60, async () =>
-      (await group.primary.sql('SHOW PROCESSLIST')).some(({ State }) => State === state),
+      (await group.primary.sql('SHOW PROCESSLIST')).some(
+        ({ State, User }) => State === state && User !== 'mysql_operator',
+      ),
     );
 
   async function assertShop(database: string): Promise<void> {

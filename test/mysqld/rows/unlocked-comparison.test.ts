@@ -62,6 +62,8 @@ describe('the standing comparison', {
   const aroundChecksums = (hook: (read: () => Promise<unknown>) => Promise<void>): Queryable => ({
     async query(sql, timeout) {
       if (!sql.startsWith('SELECT COUNT(*)')) return copy.query(sql, timeout);
+      // The source may be reading at the same time. Let it finish, so that the hook's writes come later.
+      await original.query('DO 0');
       let rows: Awaited<ReturnType<Queryable['query']>> = [];
       await hook(async () => {
         rows = await copy.query(sql, timeout);
@@ -177,6 +179,30 @@ describe('the standing comparison', {
     assert.deepEqual(results.difference(new Set(['a row in it changes too often'])), new Set(['equal']));
   });
 
+  for (const [place, row] of [
+    ['end', '2, 0'],
+    ['middle', '1, 0'],
+  ])
+    test(`inserts at the ${place} of a table that outrun the comparison neither stall it nor hide a wrong row`, async () => {
+      await write(`CREATE TABLE ${place}s (tenant INT, v INT, id INT AUTO_INCREMENT, PRIMARY KEY (tenant, id), KEY (id));
+        INSERT INTO ${place}s (tenant, v) SELECT 1 + i % 2, 0 FROM ${numbers(40)}`);
+      let readings = 0;
+      const outrun = aroundChecksums(async (read) => {
+        assert.ok(++readings < 1_000, 'the comparison chases the inserts');
+        await write(`INSERT INTO ${place}s (tenant, v) SELECT ${row} FROM ${numbers(8)}`);
+        await read();
+      });
+      assert.match(await compare(`${place}s`, outrun), place === 'end' ? /^equal$/ : /^equal$|too often/);
+      await unlogged.results(`UPDATE ${place}s SET v = 1 WHERE tenant = 2 AND id = 39`);
+      readings = 0;
+      assert.equal(await compare(`${place}s`, outrun), 'v');
+    });
+
+  test('a table whose tablespace is discarded on all servers is equal', async () => {
+    await write('CREATE TABLE moved (id INT PRIMARY KEY); ALTER TABLE moved DISCARD TABLESPACE');
+    assert.equal(await compare('moved'), 'equal');
+  });
+
   test('a range that takes too long to read is split', async () => {
     await write(
       `CREATE TABLE slow (id INT PRIMARY KEY, v INT); INSERT INTO slow SELECT i, 0 FROM ${numbers(100)}`,
@@ -228,6 +254,13 @@ describe('the standing comparison', {
   test('the survey shows the commit of a transaction that wrote before the previous survey', async () => {
     await writer.results('BEGIN; INSERT INTO p (id) VALUES (1)');
     assert.deepEqual(await changedBy(() => writer.results('COMMIT')), ['p']);
+  });
+
+  test('the survey shows a prepared XA transaction until its commit', async () => {
+    await write("XA START 'x'; INSERT INTO p (id) VALUES (9); XA END 'x'; XA PREPARE 'x'");
+    assert.notEqual((await surveyWrites(servers())).prepared, '');
+    await write("XA COMMIT 'x'");
+    assert.equal((await surveyWrites(servers())).prepared, '');
   });
 
   test('if a server does not count writes, each transaction makes all tables look written', async () => {

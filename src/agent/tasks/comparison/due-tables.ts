@@ -8,8 +8,8 @@ import { groupBy } from '../../../util/group-by.ts';
 
 /** One pass over a table, from its first range to its last. */
 export interface Scan {
-  /** The time of the last survey before the scan began. The scan covers all writes until then. */
-  readonly since: number;
+  /** The time until which the scan covers all writes. It is that of the last survey before its start. */
+  readonly since: number | undefined;
   cursor?: Cursor | undefined;
   /** The uuids of the secondaries that were found to differ in this scan. */
   readonly differing: Set<string>;
@@ -42,6 +42,10 @@ function withChildren(keys: Set<string>, cascades: Survey['cascades']): Readonly
   return keys;
 }
 
+/** True if an undecided table is to be scanned again. An idle group gives up on it after a few attempts. */
+export const deservesRetry = ({ doubts, scan }: TrackedTable, isIdle: boolean): boolean =>
+  doubts !== undefined && !scan && (!isIdle || doubts.count < ATTEMPTS);
+
 export class DueTables {
   readonly #tables = new Map<string, TrackedTable>();
   /**
@@ -53,8 +57,12 @@ export class DueTables {
     written: new Set<TrackedTable>(),
     unseen: new Set<TrackedTable>(),
   };
-  /** The keys of the first survey's tables that have not had a whole scan yet. */
-  #uncovered = new Set<string>();
+  /**
+   * The keys of the tables that a prepared XA transaction may have written. Every server counts such a write
+   * at XA PREPARE, but shows it only after XA COMMIT.
+   */
+  #mayBePrepared = new Set<string>();
+  #last: Pick<Survey, 'executed' | 'prepared'> | undefined;
   #turn = 0;
   #surveyedAt: number | undefined;
 
@@ -64,11 +72,6 @@ export class DueTables {
 
   has(key: string): boolean {
     return this.#tables.has(key);
-  }
-
-  /** True once each table has had a whole scan. It stays true when tables are created or altered later. */
-  get isCovered(): boolean {
-    return this.#surveyedAt !== undefined && this.#uncovered.size === 0;
   }
 
   get size(): number {
@@ -86,16 +89,19 @@ export class DueTables {
   }
 
   /** Takes in a survey that began at the time `at`, and queues the tables that have changed. */
-  update({ tables, cascades }: Pick<Survey, 'tables' | 'cascades'>, at: number): void {
-    if (this.#surveyedAt === undefined) this.#uncovered = new Set(tables.keys());
-    this.#uncovered = this.#uncovered.intersection(tables);
+  update({ tables, cascades, executed, prepared }: Survey, at: number): void {
     const { written, renewed } = this.#takeChanges(tables);
-    const changed = withChildren(written.union(renewed), cascades);
+    const touched = written.union(renewed);
+    const mayBeCommitted = prepared === this.#last?.prepared ? new Set<string>() : this.#mayBePrepared;
+    const changed = withChildren(touched.union(mayBeCommitted), cascades);
+    this.#mayBePrepared = prepared ? this.#mayBePrepared.union(touched).intersection(tables) : new Set();
+    const isIdle = executed === this.#last?.executed;
     for (const table of this.all) {
       if (renewed.has(table.key)) continue;
-      if (changed.has(table.key) || (table.outcome === 'undecided' && !table.scan)) this.#markDue(table);
+      if (changed.has(table.key) || deservesRetry(table, isIdle)) this.#markDue(table);
       else if (!table.isDue && !table.scan && table.outcome === 'equal') table.equalUntil = at;
     }
+    this.#last = { executed, prepared };
     this.#surveyedAt = at;
   }
 
@@ -106,7 +112,7 @@ export class DueTables {
     if (!table) return undefined;
     if (!table.scan) table.isDue = false;
     return Object.assign(table, {
-      scan: table.scan ?? { since: this.#surveyedAt ?? 0, differing: new Set() },
+      scan: table.scan ?? { since: this.#surveyedAt, differing: new Set() },
     });
   }
 
@@ -124,7 +130,6 @@ export class DueTables {
     scan.cursor = next;
     if (next) return void queue?.add(table);
     table.scan = undefined;
-    this.#uncovered.delete(table.key);
     table.outcome = scan.doubt ? 'undecided' : scan.differing.size > 0 ? 'different' : 'equal';
     table.doubts = scan.doubt ? { count: (table.doubts?.count ?? 0) + 1, why: scan.doubt } : undefined;
     if (table.outcome === 'equal') table.equalUntil = table.isDue ? scan.since : this.#surveyedAt;
@@ -133,7 +138,8 @@ export class DueTables {
 
   /** Stores the surveyed tables. Returns the keys of the written ones, and of the new or altered ones. */
   #takeChanges(tables: Survey['tables']): { written: Set<string>; renewed: Set<string> } {
-    // A new or altered table may hold the rows of any other, so it is only as certain as all of them.
+    // After a RENAME, a new or altered table may hold the rows of any other. So it counts as equal only up to
+    // the time at which all tables were.
     const inherited = this.equalUntil;
     for (const table of this.all) if (!tables.has(table.key)) this.#forget(table);
     const written = new Set<string>();
@@ -154,7 +160,10 @@ export class DueTables {
   #renew(key: string, surveyed: SurveyedTable, equalUntil: number | undefined): void {
     const known = this.#tables.get(key);
     if (known) this.#forget(known);
-    const table = { key, surveyed, isDue: true, equalUntil };
+    // Finish a running scan before the next one, or regular DDL would keep a large table's end from being
+    // read.
+    const scan = known?.scan && { ...known.scan, since: equalUntil };
+    const table = { key, surveyed, isDue: true, equalUntil, scan };
     this.#tables.set(key, table);
     this.#queues[known ? 'altered' : 'unseen'].add(table);
   }

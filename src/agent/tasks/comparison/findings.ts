@@ -57,7 +57,7 @@ export class Findings {
 
   /** Returns the findings, without the differences of tables that are gone or accepted. */
   report(tables: DueTables): SecondaryFindings[] {
-    const { equalUntil: allEqualUntil, isCovered } = tables;
+    const allEqualUntil = tables.equalUntil;
     return [...this.#known.values()].map((known) => {
       const { uuid, clonedAt, differences } = known;
       const isOnline = this.#online.includes(known);
@@ -69,7 +69,6 @@ export class Findings {
         uuid,
         ...(clonedAt !== undefined && { clonedAt }),
         ...(known.equalUntil !== undefined && { equalUntil: known.equalUntil }),
-        ...(isOnline && isCovered && { isCovered }),
         count: all.length,
         tables: all.slice(0, MAX_NAMED_TABLES).map(({ after: _, ...named }) => named),
         ...(Number.isFinite(differsAfter) && { differsAfter }),

@@ -33,6 +33,7 @@ class FakeGroup {
   secondaries: Secondary[] = [{ uuid: 'b' }, { uuid: 'c' }];
   settings: RowComparisonSettings | undefined;
   isSuperseded = false;
+  prepared = '';
   refusal: string | undefined;
   executed = 0;
   logins = 0;
@@ -72,6 +73,7 @@ class FakeGroup {
       survey: async () => ({
         executed: `${this.executed}`,
         cascades: this.cascades,
+        prepared: this.prepared,
         tables: new Map(
           [...this.tables].map(([name, { definition, writes }]) => [
             name,
@@ -190,7 +192,6 @@ test('a difference is published at once with the time of the last equal comparis
   assert.deepEqual(group.on('b'), {
     uuid: 'b',
     equalUntil,
-    isCovered: true,
     count: 1,
     tables,
     differsAfter: equalUntil,
@@ -229,7 +230,7 @@ test("a secondary's difference outlasts its absence but not its clone, and all t
   await group.after(30);
   group.secondaries = [{ uuid: 'c' }];
   await group.after(10);
-  assert.deepEqual([group.on('b')?.count, group.on('b')?.isCovered], [1, undefined]);
+  assert.equal(group.on('b')?.count, 1);
   group.write('t', { differsOn: [] });
   group.secondaries = [{ uuid: 'b', clonedAt: 7 }, { uuid: 'c' }];
   assert.deepEqual(await group.after(10), ['t', 'u']);
@@ -284,4 +285,48 @@ test('while all tables are compared after unlogged writes, the standing comparis
   assert.deepEqual([await group.after(30), group.report], [[], undefined]);
   group.isSuperseded = false;
   assert.deepEqual(await group.after(10), ['t', 'u']);
+});
+
+test('an idle group gives up on a table that stays unreadable, even if each attempt outlasts the pause between surveys', async () => {
+  const group = await aComparedGroup();
+  group.rangeMs = 2_000;
+  group.write('t', { failures: 1e6 });
+  await group.after(1_200);
+  assert.deepEqual([await group.after(600), group.report?.notCompared], [[], 'app.t: it is locked']);
+});
+
+test('regular DDL does not keep the end of a large table from being compared', async () => {
+  const group = Object.assign(new FakeGroup({ t: 100 }), { rangeMs: 100 });
+  for (let definition = 1; definition <= 10; definition += 1) {
+    group.write('t', { definition, differsOn: ['b'] });
+    await group.after(60);
+  }
+  assert.equal(group.on('b')?.count, 1);
+});
+
+test('a table that a prepared XA transaction may have written is compared again after its commit', async () => {
+  const group = await aComparedGroup();
+  group.prepared = 'x';
+  group.write('t');
+  await group.after(30);
+  group.write('u');
+  assert.deepEqual(await group.after(30), ['u']);
+  Object.assign(group, { prepared: '', executed: group.executed + 1 });
+  assert.deepEqual(await group.after(30), ['t', 'u']);
+});
+
+test('the reconciler is notified when a renamed table that differed is finally found equal', async () => {
+  const group = await aComparedGroup();
+  group.write('t', { differsOn: ['b'] });
+  await group.after(30);
+  const differsAfter = group.on('b')?.differsAfter ?? assert.fail();
+  group.tables.delete('t');
+  group.rangeMs = 100;
+  group.write('renamed', { ranges: 60 });
+  await group.after(30);
+  assert.deepEqual([group.on('b')?.count, group.on('b')?.equalUntil], [0, differsAfter]);
+  const { changeCount } = group.run.publisher;
+  await group.after(300);
+  assert.ok((group.on('b')?.equalUntil ?? 0) > differsAfter);
+  assert.equal(group.run.publisher.changeCount, changeCount + 1);
 });

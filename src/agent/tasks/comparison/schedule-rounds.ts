@@ -27,14 +27,19 @@ export interface RowComparisonPort {
 /** The maximum lengths of the published texts, which keep the whole report within what can be read. */
 const MAX_CHARS = { gtids: 2_000, reason: 300 };
 
-/** Returns the part of a report whose change notifies the reconciler. Times that merely advance do not. */
-const newsIn = ({ secondaries, ...rest }: RowComparisonReport): string =>
+/**
+ * Returns the part of a report whose change notifies the reconciler. Times that merely advance do not, unless
+ * they pass `confirmAfter`: the reconciler ends a difference only once all tables were equal after it.
+ */
+const newsIn = ({ secondaries, hasTables, notCompared }: RowComparisonReport, confirmAfter: number): string =>
   JSON.stringify([
-    rest.hasTables,
-    rest.notCompared,
-    secondaries.map(({ uuid, count, tables, isCovered, equalUntil }) => [
-      [uuid, count, tables],
-      rest.hasTables && [isCovered, equalUntil !== undefined],
+    hasTables,
+    notCompared,
+    secondaries.map(({ uuid, count, tables, equalUntil = 0 }) => [
+      uuid,
+      count,
+      tables,
+      hasTables && equalUntil > confirmAfter,
     ]),
   ]);
 
@@ -45,6 +50,10 @@ class Rounds {
   readonly #executedAtStart: string;
   readonly #comparison: StandingComparison;
   readonly #round = new Background();
+  readonly #startedAt: number;
+  /** The latest `differsAfter` that was published, in milliseconds since the epoch. */
+  #differsAfter = 0;
+  #acceptsTables = false;
   #found: Comparison = { secondaries: [] };
   #settings: string | undefined;
   #isOff = false;
@@ -59,6 +68,7 @@ class Rounds {
     this.#context = context;
     this.#port = port;
     this.#executedAtStart = executedAtStart;
+    this.#startedAt = context.clock.date();
     this.#backoff = context.repeat;
     this.#comparison = new StandingComparison(context, (found) => this.#publish(found));
     this.#publish(this.#found);
@@ -92,6 +102,8 @@ class Rounds {
       const settings = (line && rowComparisonSettings.read(line)) || {};
       this.#isOff = settings.timePercent === 0;
       if (!this.#isOff) this.#comparison.configure(settings);
+      this.#acceptsTables = Boolean(settings.acceptedTables?.length);
+      this.#publish(this.#found);
     }
     this.#settings = line;
     this.#peers = peers;
@@ -119,14 +131,19 @@ class Rounds {
     const { publish, published, log } = this.#context;
     const report: RowComparisonReport = {
       ...found,
+      startedAt: this.#startedAt,
+      ...(this.#acceptsTables && { acceptsTables: true }),
       ...(found.notCompared && { notCompared: truncateText(found.notCompared, MAX_CHARS.reason) }),
       ...(this.#executedAtStart.length <= MAX_CHARS.gtids && { executedAtStart: this.#executedAtStart }),
     };
     const before = published('row_comparison');
-    const isNews = before !== undefined && newsIn(report) !== newsIn(before);
+    const isNews =
+      before !== undefined && newsIn(report, this.#differsAfter) !== newsIn(before, this.#differsAfter);
     const differing = report.secondaries.filter(({ count }) => count > 0);
     if (isNews && differing.length > 0) log(`secondaries differ: ${JSON.stringify(differing)}`, 'error');
     this.#found = found;
+    for (const { differsAfter = 0 } of differing)
+      this.#differsAfter = Math.max(this.#differsAfter, differsAfter);
     publish('row_comparison', report, isNews);
   }
 }

@@ -11,7 +11,7 @@ import type { Cursor, Pacing, RangeResult } from '../../../mysql/checksum/compar
 import type { Survey } from '../../../mysql/checksum/survey-writes.ts';
 import { shownTable, type TableName } from '../../../mysql/sql/catalog.ts';
 import type { Context } from '../task-types.ts';
-import { ATTEMPTS, DueTables } from './due-tables.ts';
+import { ATTEMPTS, DueTables, deservesRetry } from './due-tables.ts';
 import { Findings, type Secondary } from './findings.ts';
 import { TimeShare } from './time-share.ts';
 
@@ -33,7 +33,7 @@ export interface GroupSessions extends Disposable {
 /** Surveys get at most this fraction of the comparison's time, which matters with thousands of tables. */
 const SURVEY_SHARE = 0.25;
 
-export type Comparison = Omit<RowComparisonReport, 'executedAtStart'>;
+export type Comparison = Pick<RowComparisonReport, 'secondaries' | 'hasTables' | 'notCompared'>;
 
 export class StandingComparison {
   /** The primary's GTID set at the last survey. Only later transactions can make a table due. */
@@ -46,7 +46,6 @@ export class StandingComparison {
   #tables = new DueTables();
   #secondaries = '';
   #accepted: ReadonlySet<string> = new Set();
-  #acceptsTables = false;
   #share: TimeShare;
 
   constructor(context: Context, onChange: (comparison: Comparison) => void) {
@@ -68,7 +67,7 @@ export class StandingComparison {
 
   /** True if a table was undecided, and deserves another attempt even if nothing is written meanwhile. */
   get wantsRetry(): boolean {
-    return [...this.#tables.all].some(({ doubts }) => doubts && doubts.count < ATTEMPTS);
+    return [...this.#tables.all].some((table) => deservesRetry(table, true));
   }
 
   async runRound(group: GroupSessions, signal: AbortSignal): Promise<void> {
@@ -96,17 +95,16 @@ export class StandingComparison {
   async #survey(group: GroupSessions, signal: AbortSignal): Promise<void> {
     const { clock, repeat } = this.#context;
     const at = clock.date();
-    const { executed, tables, cascades } = await group.survey();
+    const survey = await group.survey();
     signal.throwIfAborted();
     const secondaries = JSON.stringify(group.secondaries);
     // A secondary that has joined or was cloned may differ in any table.
     if (secondaries !== this.#secondaries) this.#tables = new DueTables();
     this.#secondaries = secondaries;
     this.#findings.setOnline(group.secondaries);
-    const compared = new Map([...tables].filter(([, table]) => !this.#isAccepted(table)));
-    this.#acceptsTables = compared.size < tables.size;
-    this.#tables.update({ tables: compared, cascades }, at);
-    this.executed = executed;
+    const compared = new Map([...survey.tables].filter(([, table]) => !this.#isAccepted(table)));
+    this.#tables.update({ ...survey, tables: compared }, at);
+    this.executed = survey.executed;
     const work = group.takeWork();
     this.surveyAt = clock.now() + Math.max(2 * repeat, this.#share.periodFor(work) / SURVEY_SHARE);
     this.#report();
@@ -123,7 +121,6 @@ export class StandingComparison {
     this.#onChange({
       secondaries: this.#findings.report(this.#tables),
       ...(this.#tables.size > 0 && { hasTables: true }),
-      ...(this.#acceptsTables && { acceptsTables: true }),
       ...(stuck && { notCompared: `${shownTable(stuck.surveyed)}: ${stuck.doubts?.why}` }),
     });
   }

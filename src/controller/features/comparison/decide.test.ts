@@ -13,7 +13,7 @@ import { statusOf } from '../../report/status.ts';
 import { backupDueNow } from '../backup/desired-automatic-backup-triggers.ts';
 
 const MINUTE = 60_000;
-const EQUAL = { equalUntil: NOW.getTime() - MINUTE, isCovered: true, count: 0, tables: [] } as const;
+const EQUAL = { equalUntil: NOW.getTime() - MINUTE, count: 0, tables: [] } as const;
 const differsIn = (table: string) => ({
   ...EQUAL,
   count: 1,
@@ -22,7 +22,7 @@ const differsIn = (table: string) => ({
 });
 const DIFFERS = differsIn('app.t');
 /** The findings of an agent that has never seen this secondary equal, as after a failover or an upgrade. */
-const ALWAYS_DIFFERED = { isCovered: true, count: 1, tables: DIFFERS.tables } as const;
+const ALWAYS_DIFFERED = { count: 1, tables: DIFFERS.tables } as const;
 const stopped = (errno: number, number = '11'): Partial<SuccessfulReport> => ({
   applierError: { errno, gtid: gtids(number), table: 'app.t' },
   refused: { times: 1, secondsAgo: 5 },
@@ -36,6 +36,7 @@ class Scene {
   found: Record<number, Omit<SecondaryFindings, 'uuid'> | undefined> = { 1: EQUAL, 2: EQUAL };
   says: Record<number, Partial<SuccessfulReport>> = {};
   executedAtStart = gtids('1-5');
+  startedAt = NOW.getTime() - 2 * MINUTE;
   annotations: Record<string, string> = {};
   isBackingUp = false;
   minutes = 0;
@@ -81,6 +82,7 @@ class Scene {
       found ? { uuid: uuidOf(Number(ordinal)), ...found } : [],
     );
     const row_comparison = JSON.stringify({
+      startedAt: this.startedAt,
       executedAtStart: this.executedAtStart,
       hasTables: true,
       secondaries,
@@ -138,7 +140,7 @@ describe('members whose rows differ', () => {
     Object.assign(scene, { found: { 1: EQUAL, 2: DIFFERS }, away: [1] });
     const { commands, message } = scene.settle();
     assert.deepEqual(commands, []);
-    assert.match(message, /db-2 is rebuilt once the other members are ONLINE/);
+    assert.match(message, /db-2 is rebuilt once all members are ONLINE/);
   });
 
   test('a secondary that differs and is outside the group is rebuilt before an ONLINE one', () => {
@@ -192,8 +194,8 @@ describe('members whose rows differ', () => {
     scene.found = { 1: DIFFERS, 2: DIFFERS };
     scene.reconcile();
     Object.assign(scene, { primary: 1, found: {} });
-    assert.match(scene.settle().message, /The primary has changed, so they are compared again/);
-    scene.found = { 0: ALWAYS_DIFFERED, 2: { isCovered: true, count: 0, tables: [] } };
+    assert.match(scene.settle().message, /They are being compared again/);
+    scene.found = { 0: ALWAYS_DIFFERED, 2: { count: 0, tables: [] } };
     const { commands, message, rebuildCandidate } = scene.settle();
     assert.deepEqual([commands, rebuildCandidate], [[], undefined]);
     assert.match(
@@ -215,14 +217,40 @@ describe('members whose rows differ', () => {
     assert.deepEqual(scene.settle().commands, []);
   });
 
-  test('a difference ends when the agent has compared all tables without it, and not while it starts again', () => {
-    const scene = new Scene();
-    scene.found[1] = ALWAYS_DIFFERED;
+  test('a difference ends when all tables are found equal after it, and not when the agent merely stops naming it', () => {
+    const scene = Object.assign(new Scene(), { says: { 1: { agent: {} } } });
+    scene.found[1] = DIFFERS;
     scene.settle();
-    scene.found[1] = { count: 0, tables: [] };
-    assert.equal(scene.settle().state, 'TablesDiffer');
-    scene.found[1] = EQUAL;
+    for (const unproven of [{ count: 0, tables: [] }, EQUAL]) {
+      scene.found[1] = unproven;
+      assert.match(scene.settle().message, /db-1 differs from db-0.*being compared again/);
+    }
+    scene.found[1] = { ...EQUAL, equalUntil: NOW.getTime() };
     assert.equal(scene.settle().state, 'Healthy');
+  });
+
+  test('accepting all tables that differ ends the hold at once, even while the comparison is off', () => {
+    const scene = new Scene();
+    scene.found[1] = { count: 2, tables: [{ table: 'app.t' }, { table: 'app.u' }] };
+    scene.spec = { rowComparison: { acceptedTables: ['app.t'] } };
+    assert.equal(scene.settle().state, 'TablesDiffer');
+    scene.spec = { rowComparison: { timePercent: 0, acceptedTables: ['app.t', 'app.u'] } };
+    assert.equal(scene.settle().state, 'Healthy');
+  });
+
+  test('a secondary that differed from a former primary is rebuilt on request', () => {
+    const scene = new Scene();
+    scene.found[2] = ALWAYS_DIFFERED;
+    scene.settle();
+    Object.assign(scene, { primary: 1, found: {}, annotations: { [ANNOTATION.rebuild]: 'db-2' } });
+    assert.deepEqual(scene.settle().commands, ['rebuild db-2 from db-1']);
+  });
+
+  test('a secondary that was never compared is not rebuilt at a missing row, unless it got its volume under this primary', () => {
+    const scene = Object.assign(new Scene(), { found: {}, away: [1], says: { 1: stopped(1032) } });
+    assert.deepEqual(scene.settle().commands, []);
+    scene.startedAt = NOW.getTime() - 60 * MINUTE;
+    assert.deepEqual(scene.settle().commands, rebuildOf(1));
   });
 
   test('a cause that returns after each clone leads to at most two clones of each member, even if the members take turns', () => {

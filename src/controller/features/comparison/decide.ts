@@ -11,10 +11,12 @@ import { rebuildAdvice } from '../../decide/tables-differ.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { isResponding } from '../../facts/member-view.ts';
 import { canCloneFrom, differenceRebuildObstacle } from '../../facts/rebuild-eligibility.ts';
+import { currentFindingsOn } from './facts-differences.ts';
 import { isPrimaryKnownRight } from './facts-primary-is-right.ts';
 
 const OVERRIDE = `annotate with ${ANNOTATION.acceptUnloggedWrites}: "true"`;
 const ACCEPT = 'To accept the difference instead, list the table in spec.rowComparison.acceptedTables.';
+const TURN_ON = `To compare them again, remove spec.rowComparison.timePercent. ${ACCEPT}`;
 
 /** Holds planned changes while members differ, except for a scale-down that removes all of those. */
 export const holdingWhileRowsDiffer: Rule = (facts) => {
@@ -51,24 +53,24 @@ function concluding(facts: Facts, ...hold: readonly string[]): Conclusion {
 
 function remedyFor(facts: Facts): { sentences: string[]; rebuildCandidate?: string } {
   const { comparison, primary, spec } = facts;
-  const isOff = spec.rowComparison?.timePercent === 0;
-  const accept = isOff
-    ? 'The members are not compared again while spec.rowComparison.timePercent is 0.'
-    : ACCEPT;
-  const member = comparison.differing.find(isResponding);
-  if (!primary || comparison.differing.length === 0)
-    return { sentences: ['The primary has changed, so they are compared again.', accept] };
-  if (!member) return { sentences: [] };
+  const member = comparison.differing
+    .filter(isResponding)
+    .find((one) => currentFindingsOn(one, primary)?.count);
+  if (!primary || !member) {
+    if (comparison.differing.some((one) => !one.steady)) return { sentences: [] };
+    const isOff = spec.rowComparison?.timePercent === 0;
+    return { sentences: [isOff ? TURN_ON : 'They are being compared again.'] };
+  }
   const obstacle = differenceRebuildObstacle(member, facts);
   if (!obstacle)
-    return { sentences: [`${member.name} is rebuilt once the other members are ONLINE and no backup runs.`] };
+    return { sentences: [`${member.name} is rebuilt once all members are ONLINE and no backup runs.`] };
   const why = `${member.name} is not rebuilt automatically: ${obstacle}.`;
   const advice = rebuildAdvice(primary, member);
   if (isPrimaryKnownRight(member, facts))
     return {
-      sentences: [why, advice, accept],
+      sentences: [why, advice, ACCEPT],
       ...(canCloneFrom(primary, member) && { rebuildCandidate: member.name }),
     };
-  const promote = `If ${member.name} has the right rows, ${OVERRIDE}, set spec.primary to ${member.ordinal}, and then rebuild the others.`;
-  return { sentences: [why, promote, `Otherwise: ${advice}`, accept] };
+  const promote = `If ${member.name} has the right rows, let the primary move (${OVERRIDE}), set spec.primary to ${member.ordinal}, and then rebuild the others.`;
+  return { sentences: [why, promote, `Otherwise: ${advice}`, ACCEPT] };
 }

@@ -1,6 +1,6 @@
 /**
  * Records which members the standing comparison has found to differ. A difference stays in the status until a
- * clone has replaced the member's data, or the primary's agent has compared all tables again without it.
+ * clone has replaced the member's data, all tables are found equal again, or the user accepts them.
  */
 import type { MysqlStatus } from '../../../api/mysql.ts';
 import { parsePodName } from '../../../api/object-names-labels-and-ports.ts';
@@ -47,17 +47,11 @@ export function currentFindingsOn(
  * reports that the members may differ, so no entry is added.
  */
 export function differencesOf(
-  { members, primary, size }: Group,
+  group: Group,
   before: readonly Difference[],
-  isExplained: boolean,
+  { isExplained, accepted }: { readonly isExplained: boolean; readonly accepted: readonly string[] },
 ): Difference[] {
-  const isCovered = (member: MemberView): boolean => currentFindingsOn(member, primary)?.isCovered === true;
-  // A member that differed and has become the primary is disproved by its comparison with all the others.
-  const isComparedAgain = (name: string): boolean =>
-    members.some((member) => member.name === name) &&
-    members
-      .filter((member) => (name === primary?.name ? member !== primary : member.name === name))
-      .every(isCovered);
+  const { members, primary, size } = group;
   const found = members
     .flatMap((member) => (primary && differenceOf(member, primary)) ?? [])
     .filter(({ name }) => !isExplained || before.some((entry) => entry.name === name));
@@ -66,20 +60,40 @@ export function differencesOf(
       size > 1 &&
       (parsePodName(entry.name)?.ordinal ?? size) < size &&
       !isDataCopyReplaced(entry, members) &&
-      !isComparedAgain(entry.name) &&
+      !isEqualAgain(entry, group) &&
       !found.some(({ name }) => name === entry.name),
   );
-  return [...kept, ...found].sort((a, b) => a.name.localeCompare(b.name));
+  return [...kept, ...found]
+    .filter(({ names }) => !names?.every((table) => accepted.includes(table)))
+    .sort((a, b) => a.name.localeCompare(b.name));
+}
+
+/**
+ * True if all tables were found equal after this difference arose. A report that merely lacks it proves
+ * nothing, because the table may have been renamed, or not be read yet. If the member has become the primary,
+ * all the others must be equal to it.
+ */
+function isEqualAgain({ name, differsAfter = 0 }: Difference, { members, primary }: Group): boolean {
+  const compared = members.filter((member) =>
+    name === primary?.name ? member !== primary : member.name === name,
+  );
+  return (
+    compared.length > 0 &&
+    compared.every((member) => (currentFindingsOn(member, primary)?.equalUntil ?? 0) > differsAfter)
+  );
 }
 
 function differenceOf(member: MemberView, primary: MemberView): Difference | undefined {
   const findings = currentFindingsOn(member, primary);
   if (!member.report || !findings?.count) return undefined;
-  const named = findings.tables.map(({ table, column }) => (column ? `${table} (column ${column})` : table));
+  const { tables, count, differsAfter } = findings;
+  const named = tables.map(({ table, column }) => (column ? `${table} (column ${column})` : table));
   return {
     name: member.name,
     from: primary.name,
-    tables: abbreviateList(named, findings.count),
+    tables: abbreviateList(named, count),
+    ...(count === tables.length && { names: tables.map(({ table }) => table) }),
+    ...(differsAfter !== undefined && { differsAfter: Math.ceil(differsAfter) }),
     ...dataCopyIdOf(member.report),
   };
 }

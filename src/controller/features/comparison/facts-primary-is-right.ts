@@ -9,21 +9,41 @@ import type { MemberView } from '../../facts/member-view.ts';
 import { findingsOn, reportOf } from './facts-differences.ts';
 
 export function isPrimaryKnownRight(member: MemberView, facts: Facts): boolean {
-  const { primary, unlogged, tables, comparison } = facts;
+  const { unlogged, tables, comparison } = facts;
   if (unlogged.isSuspected || tables.record || mayHaveOnlyRightRows(member, facts)) return false;
   return (
-    wasEqual(member, primary) || (comparison.differences.length === 0 && haveAllStoppedAlike(member, facts))
+    hasNoOlderRows(member, facts) ||
+    (comparison.differences.length === 0 && haveAllStoppedAlike(member, facts))
   );
 }
 
-/** True if all tables were once equal on this member and this primary, so any difference has arisen since. */
-const wasEqual = (member: MemberView, primary: MemberView | undefined): boolean =>
-  findingsOn(member, primary)?.equalUntil !== undefined;
+/**
+ * True if the member cannot hold rows from an earlier primary that this one lacks. That is so if all tables
+ * were once equal on both, or if the member got its volume or its clone while this primary was in charge.
+ */
+function hasNoOlderRows(member: MemberView, { primary, claims }: Facts): boolean {
+  const claim = claims.find(({ name }) => name === member.name);
+  const filledAt = Math.max(member.report?.clonedAt ?? 0, claim?.createdAt || 0);
+  return (
+    findingsOn(member, primary)?.equalUntil !== undefined ||
+    filledAt > (reportOf(primary)?.startedAt ?? Number.POSITIVE_INFINITY)
+  );
+}
 
-/** True if a recorded difference may be older than the primary's role, so that this member may be right. */
-export const mayHaveOnlyRightRows = (member: MemberView, { comparison, primary }: Facts): boolean =>
-  comparison.differences.some(({ from }) => from !== primary?.name) ||
-  (comparison.differing.includes(member) && !wasEqual(member, primary));
+/**
+ * True if a difference may have arisen before the primary became the primary, so that this member may be the
+ * right one. A row change that the member cannot apply shows a difference too, unless unlogged writes or a
+ * stop of all secondaries explain it.
+ */
+export function mayHaveOnlyRightRows(member: MemberView, facts: Facts): boolean {
+  const { comparison, primary, unlogged } = facts;
+  if (comparison.differences.some(({ from }) => from !== primary?.name)) return true;
+  const isUnexplainedStop =
+    member.report?.applierError?.table !== undefined &&
+    !unlogged.isSuspected &&
+    !haveAllStoppedAlike(member, facts);
+  return (comparison.differing.includes(member) || isUnexplainedStop) && !hasNoOlderRows(member, facts);
+}
 
 /**
  * True if at least two secondaries, and all of them, have stopped at one transaction that this primary

@@ -40,9 +40,9 @@ function remedyFor({ repairedAt, repeats }: Divergence, { metadata, spec }: Mysq
   if (!repeats)
     return repairedAt
       ? 'The members are repaired, and the next backup is due now.'
-      : 'A backup of the primary follows, and later times are exact once the members are repaired: see the Ready condition.';
+      : 'A backup of the primary follows. Protected returns with the first backup after the members are repaired: see the Ready condition.';
   const first = repairedAt ? 'Remove the cause' : 'Follow the Ready condition';
-  return `The cause repeats, so it starts no more backups. ${first}, and then wait for the schedule or run kubectl mysql backup ${metadata.name}.`;
+  return `This has happened repeatedly, so the operator starts no more backups for it. ${first}, and then wait for the schedule or run kubectl mysql backup ${metadata.name}.`;
 }
 
 /** Returns sentences on the rows that no second copy checks. */

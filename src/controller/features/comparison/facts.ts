@@ -24,7 +24,9 @@ import {
 export interface ComparisonFacts {
   readonly status: ComparisonStatus | undefined;
   readonly differences: readonly Difference[];
-  /** The members whose rows are known to differ from those of the current primary. */
+  /**
+   * The secondaries whose rows differ from those of the current primary, or differed from an earlier one's.
+   */
   readonly differing: readonly MemberView[];
   /** The divergence that is not repaired yet. */
   readonly open: Divergence | undefined;
@@ -51,7 +53,10 @@ export function comparisonFactsOf(input: Input): ComparisonFacts {
   // These troubles already say that the members may differ, and end with a comparison of all tables.
   const isExplained = unlogged.isSuspected || tables.record !== undefined || canSeparateMembers(settings);
   const before = mysql.status?.rowComparison ?? {};
-  const differences = differencesOf(input, before.differences ?? [], isExplained);
+  const differences = differencesOf(input, before.differences ?? [], {
+    isExplained,
+    accepted: mysql.spec.rowComparison?.acceptedTables ?? [],
+  });
   const divergences = withBackups(divergencesOf({ ...input, before, differences, isExplained }), backups, at);
   const equalUntil = size > 1 ? equalUntilOf(input, before) : undefined;
   const report = reportOf(primary);
@@ -66,8 +71,8 @@ export function comparisonFactsOf(input: Input): ComparisonFacts {
   return {
     status: Object.keys(status).length > 0 ? status : undefined,
     differences,
-    differing: members.filter((member) =>
-      differences.some(({ name, from }) => name === member.name && from === primary?.name),
+    differing: members.filter(
+      (member) => member !== primary && differences.some(({ name }) => name === member.name),
     ),
     open: openDivergence(divergences),
   };

@@ -57,6 +57,22 @@ export const comparison: readonly Guard[] = [
     killers: RULES,
   },
   {
+    name: 'rows-stop-before-comparison',
+    against: 'a former primary is erased at a missing row, before its difference is found',
+    file: IS_RIGHT,
+    find: ' || isUnexplainedStop)',
+    replace: ')',
+    killers: RULES,
+  },
+  {
+    name: 'rows-end-only-when-equal',
+    against: 'a renamed or unread table ends its difference, and the primary moves to the wrong rows',
+    file: 'src/controller/features/comparison/facts-differences.ts',
+    find: '?? 0) > differsAfter',
+    replace: '?? 0) >= 0',
+    killers: RULES,
+  },
+  {
     name: 'rows-evidence-is-read',
     against: 'a member is erased before its evidence of unlogged writes is known',
     file: ELIGIBILITY,
@@ -92,8 +108,8 @@ export const comparison: readonly Guard[] = [
     name: 'rows-last-secondary-stays',
     against: 'the last ONLINE secondary leaves the group for a rebuild',
     file: 'src/controller/decide/rebuilding.ts',
-    find: 'memberViews.every(({ steady }) => steady)',
-    replace: 'true',
+    find: 'const mayLeave = isWhole &&',
+    replace: 'const mayLeave =',
     killers: RULES,
   },
   {
