@@ -198,6 +198,7 @@ describe('members whose rows differ', () => {
     scene.found = { 0: ALWAYS_DIFFERED, 2: { count: 0, tables: [] } };
     const { commands, message, rebuildCandidate } = scene.settle();
     assert.deepEqual([commands, rebuildCandidate], [[], undefined]);
+    assert.doesNotMatch(message, /db-1 (differs|and)/);
     assert.match(
       message,
       /^The members' rows differ: db-0 differs from db-1 in app\.t .*set spec\.primary to 0/,

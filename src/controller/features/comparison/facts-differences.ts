@@ -61,7 +61,8 @@ export function differencesOf(
       (parsePodName(entry.name)?.ordinal ?? size) < size &&
       !isDataCopyReplaced(entry, members) &&
       !isEqualAgain(entry, group) &&
-      !found.some(({ name }) => name === entry.name),
+      // After a change of the primary, the same two members differ the other way round.
+      !found.some(({ name, from }) => name === entry.name || (name === entry.from && from === entry.name)),
   );
   return [...kept, ...found]
     .filter(({ names }) => !names?.every((table) => accepted.includes(table)))
