@@ -115,12 +115,12 @@ const AUTO_INCREMENT_COLUMN = new RegExp(
 );
 
 /**
- * True if an ALTER TABLE may assign AUTO_INCREMENT values to existing rows in an order that a replay cannot
- * reproduce. MySQL numbers rows in primary key order. A table without a primary key holds its rows in
- * insertion order, which differs from commit order.
+ * True if an ALTER TABLE may assign AUTO_INCREMENT values to existing rows that a replay cannot
+ * reproduce. A table without a primary key holds its rows in insertion order, which differs from commit
+ * order. And where the table had an AUTO_INCREMENT column before, the numbers can begin at its counter, which
+ * the log does not record: an insert that failed or was rolled back advances it only on the source.
  */
 function numbersRows(words: string): boolean {
-  if (/\bDROP PRIMARY KEY\b/.test(words)) return false;
   const clauses = words
     .split(/(?:^|, )(?=(?:ADD|MODIFY|CHANGE) )/)
     .filter((clause) => AUTO_INCREMENT_COLUMN.test(clause));
