@@ -22,7 +22,23 @@ const CONNECTION_ADVICE: Readonly<Record<string, string>> = {
 const TOO_LARGE =
   'is too large for a group: raise group_replication_transaction_size_limit in spec.config, and spec.resources.limits.memory to leave room for nine times its size';
 
+/**
+ * The advice for a transaction that does not fit the follower's tables. Leaving it out would make the
+ * follower differ from its source without a sign, but a new copy has its result.
+ */
+const DOES_NOT_FIT =
+  "cannot be applied to the data here, and the primary's log names the table. Either the data differ from the source's, or the source has run a statement " +
+  'that MySQL cannot replicate, such as a joined DELETE of a parent and its child. It is retried and never skipped. ' +
+  `If the error stays, only a new copy gets past it: stop such statements on the source, ${SEED_AGAIN}`;
+
 const APPLIER_ADVICE: Readonly<Record<string, string>> = {
+  // A missing row, a duplicate key, two foreign key errors, and a column of another type.
+  1032: DOES_NOT_FIT,
+  1062: DOES_NOT_FIT,
+  1451: DOES_NOT_FIT,
+  1452: DOES_NOT_FIT,
+  1677: DOES_NOT_FIT,
+  13146: DOES_NOT_FIT,
   3098: `changes a table that has no primary key or is not InnoDB: correct the table on the source, then ${SEED_AGAIN}`,
   3161: `creates a table that is not InnoDB: convert it on the source, then ${SEED_AGAIN}`,
   3635: `changes a table without a primary key: add one on the source, then ${SEED_AGAIN}`,

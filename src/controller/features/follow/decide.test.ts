@@ -80,6 +80,10 @@ describe('a follower', () => {
     ['purged 0 - - -', /has purged binary logs/],
     [`applier:3161:${gtids('11')} 0 - - -`, /error 3161: \S+:11 creates a table that is not InnoDB/],
     ['applier:1062: 0 - - -', /error 1062: a transaction cannot be applied.*never skipped/],
+    [
+      `applier:1032:${gtids('11')} 0 - - -`,
+      /\S+:11 cannot be applied.*joined DELETE.*only a new copy.*apply it again/,
+    ],
     ['ahead 0 - - -', /lacks transactions/],
     ['identity 0 - - -', /own server_id or group name/],
     ['secret 0 - - -', /keys username and password/],
