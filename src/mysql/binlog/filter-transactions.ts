@@ -6,20 +6,21 @@ import { detectUnsafeTransaction, type UnsafeTransaction } from './unsafe-to-rep
 
 /**
  * Yields the binlog file without the transactions for which `keep` returns false. `keep` is called once for
- * each transaction, in order. `onUnsafe` is called for each event of a kept transaction that is unsafe to
- * replay. Throws if the input is not a binlog file, or if it ends within an event.
+ * each transaction, in order, with its GTID event and the position that it would have in the output.
+ * `onUnsafe` is called for each event of a kept transaction that is unsafe to replay. Throws if the input is
+ * not a binlog file, or if it ends within an event.
  */
 export async function* filterTransactions(
   file: AsyncIterable<Uint8Array>,
-  keep: (transaction: Transaction, first: Buffer) => boolean,
+  keep: (transaction: Transaction, first: Buffer, position: number) => boolean,
   onUnsafe?: (unsafe: UnsafeTransaction) => void,
 ): AsyncGenerator<Uint8Array> {
   let current: Transaction | undefined;
-  const scanner = new EventStreamFilter(
+  const scanner: EventStreamFilter = new EventStreamFilter(
     (event) => {
       if (!isTransaction(event)) return true;
       current = transactionIn(event);
-      return keep(current, event);
+      return keep(current, event, MAGIC.length + scanner.bytes);
     },
     (event) => {
       const unsafe = onUnsafe && current && detectUnsafeTransaction(event, current);

@@ -31,6 +31,17 @@ export const mayHaveStatement = (event: Buffer): boolean => (fieldsOf(event).fla
  */
 export const transactionLengthIn = (event: Buffer): number => fieldsOf(event).length;
 
+/**
+ * Returns a copy of a GTID event whose `last_committed` is 0, with its old checksum. An applier starts such a
+ * transaction only when all earlier ones have committed.
+ */
+export function withoutCommitParent(event: Buffer): Buffer {
+  const copy = Buffer.from(event);
+  if (typeOf(event) === BOUNDARY_EVENTS.taggedTransaction) tagged(copy, true);
+  else copy.fill(0, PARENT_AT, PARENT_AT + 8);
+  return copy;
+}
+
 type Fields = Omit<Transaction, 'origin'> & { readonly length: number; readonly flags: number };
 
 const fieldsOf = (event: Buffer): Fields =>
@@ -42,6 +53,7 @@ const fieldsOf = (event: Buffer): Fields =>
  */
 const UUID_AT = HEADER + 1;
 const NUMBER_AT = HEADER + 17;
+const PARENT_AT = HEADER + 26;
 const TIME_AT = HEADER + 42;
 const TIME_BYTES = 7;
 
@@ -101,9 +113,9 @@ const uuidFrom = (hex: string): string =>
 
 /**
  * Parses a tagged GTID event, which is a sequence of numbered fields with variable-length integers. Source:
- * MySQL's libs/mysql/serialization and `Gtid_event::define_fields`.
+ * MySQL's libs/mysql/serialization and `Gtid_event::define_fields`. `clearsParent` changes the event.
  */
-function tagged(event: Buffer): Fields {
+function tagged(event: Buffer, clearsParent = false): Fields {
   const message = new Message(event, HEADER);
   // Skip the header: the encoding version, the length, and the id of the last mandatory field.
   for (let head = 0; head < 3; head += 1) message.integer();
@@ -120,12 +132,21 @@ function tagged(event: Buffer): Fields {
     else if (field === FIELD.tag) source += `:${message.text()}`;
     else if (field === FIELD.time) time = message.integer();
     else if (field === FIELD.originalTime) original = message.integer();
-    else message.integer();
+    else message.integer(clearsParent && field === FIELD.parent);
   }
   return { source, number, committedAt: original || time, flags, length: message.integer() };
 }
 
-const FIELD = { flags: 0, uuid: 1, number: 2, tag: 3, time: 6, originalTime: 7, length: 8 } as const;
+const FIELD = {
+  flags: 0,
+  uuid: 1,
+  number: 2,
+  tag: 3,
+  parent: 4,
+  time: 6,
+  originalTime: 7,
+  length: 8,
+} as const;
 
 class Message {
   readonly #event: Buffer;
@@ -138,14 +159,17 @@ class Message {
 
   /**
    * Reads a variable-length integer. The number of trailing 1 bits in the first byte is the number of bytes
-   * that follow. For a signed field, the result is twice the value.
+   * that follow. For a signed field, the result is twice the value. `clears` overwrites it with a zero of the
+   * same length.
    */
-  integer(): number {
+  integer(clears = false): number {
     const first = this.#event.readUInt8(this.#at);
     const length = 32 - Math.clz32(~first & (first + 1));
     let high = 0;
     for (let index = length - 1; index > 0; index -= 1)
       high = high * 256 + this.#event.readUInt8(this.#at + index);
+    if (clears)
+      this.#event.fill(0, this.#at, this.#at + length).writeUInt8((1 << (length - 1)) - 1, this.#at);
     this.#at += length;
     return high * 2 ** (8 - length) + (first >> length);
   }

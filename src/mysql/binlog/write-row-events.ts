@@ -59,9 +59,11 @@ function tableMapEvent({ database, table, columns, optional, hasGeneratedKey }: 
   );
 }
 
-const presenceOf = (image: RowImage): Buffer => bitmap(image.map((value) => value !== undefined));
+/** Returns the bitmap of the columns that an image has. */
+export const presenceOf = (image: RowImage): Buffer => bitmap(image.map((value) => value !== undefined));
 
-function bytesOf(image: RowImage): Buffer[] {
+/** Returns the pieces of an image as it stands in an event. */
+export function bytesOf(image: RowImage): Buffer[] {
   const present = image.filter((value) => value !== undefined);
   return [bitmap(present.map((value) => value === null)), ...present.filter((value) => value !== null)];
 }
