@@ -20,6 +20,7 @@ import { readHttpProxySettings } from '../../src/backup/job/read-http-proxy-sett
 import { readSettings, settingsHelp, volumeIn } from '../../src/backup/job/settings.ts';
 import { fetchBackup } from '../../src/backup/restore/fetch.ts';
 import { writeFullTextRebuild } from '../../src/backup/restore/prepare-full-text-rebuild.ts';
+import { reportReplay } from '../../src/backup/restore/report.ts';
 import type { FailureReason, TerminationMessage } from '../../src/backup/status/termination-message.ts';
 import { storeFrom } from '../../src/backup/store/from-env.ts';
 import { Retryable } from '../../src/errors.ts';
@@ -36,6 +37,7 @@ Commands:
   fetch                  downloads a backup and the binary log that follows it to the volume
   checksum               takes checksums of a member's tables; fetch then stops the binary log at their GTID set
   compare                replays the download with adopt.sh, and compares the result with those checksums
+  report                 says where the replay of adopt.sh has stopped, or what it has left out
   full-text              writes the statements with which adopt.sh rebuilds the full-text indexes of a restore
   history                prints the transactions in the binary log that match HISTORY_QUERY, as lines of JSON
   undo                   restores the data before the transactions of UNDO_REQUEST, prints a plan to revert them,
@@ -65,6 +67,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   fetch: withStore(fetchBackup),
   checksum: withStore(checksumLiveData),
   compare: withStore(compare),
+  report: (env, { say }) => reportReplay({ volume: volumeIn(env), say }, env.ADOPT === 'verify'),
   // This command must work without an object store, because a restore from a running server has none.
   'full-text': async (env, run) =>
     void writeFullTextRebuild({ volume: volumeIn(env), config: env.CONFIG || '/etc/mysql-operator' }, run),

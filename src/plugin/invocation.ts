@@ -15,6 +15,8 @@ export interface Invocation {
   readonly at: string | undefined;
   /** The GTID of the first transaction that a restore leaves out (--before). */
   readonly before: string | undefined;
+  /** The GTID set of the transactions that a restore does not replay (--skip). */
+  readonly skip: string | undefined;
   /** True if the restored Mysql is to run no scheduled events (--events-off). */
   readonly hasEventsOff: boolean;
   /** The file with the manifest of a deleted Mysql (-f). */

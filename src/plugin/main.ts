@@ -20,6 +20,7 @@ Options:
   --split-transactions   with import: commit large transactions in parts, also in tables that hold rows
   --writers-stopped N    with promote, if the source cannot be made read-only: proceed after N seconds without a write
   --before GTID          with restore, instead of --at: stop just before this transaction
+  --skip GTIDS           with restore: leave out these transactions, as a failed restore suggests
   --events-off           with restore: run no scheduled events in the new Mysql, so that its data stay as restored
   -f, --filename FILE    with history and restore: the manifest of NAME, if that Mysql is deleted
   -o json                with status, backups, history, undo, checksum and check NAME: print JSON
@@ -55,6 +56,7 @@ const FLAG_OWNERS = [
   ['table', 'export', 'history'],
   ['filename', 'history', 'restore'],
   ['before', 'restore'],
+  ['skip', 'restore'],
   ['events-off', 'restore'],
   ['since', 'history'],
   ['since-time', 'history'],
@@ -109,6 +111,7 @@ async function main(args: readonly string[]): Promise<number> {
     read: values.read ?? false,
     at: values.at,
     before: values.before,
+    skip: values.skip,
     hasEventsOff: values['events-off'] ?? false,
     manifest: values.filename,
     image: values.image,
@@ -142,6 +145,7 @@ function parse(args: readonly string[]) {
         read: { type: 'boolean' },
         at: { type: 'string' },
         before: { type: 'string' },
+        skip: { type: 'string' },
         'events-off': { type: 'boolean' },
         filename: { type: 'string', short: 'f' },
         since: { type: 'string' },

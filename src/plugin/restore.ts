@@ -2,7 +2,7 @@
 import type { Event } from 'kubernetes-types/core/v1.d.ts';
 import { conditionOf, type Mysql, type MysqlSpec } from '../api/mysql.ts';
 import { LABEL } from '../api/object-names-labels-and-ports.ts';
-import { isSingleGtid } from '../mysql/gtid.ts';
+import { formatGtidSet, isEmpty, isGtidSet, isSingleGtid, parseGtidSet } from '../mysql/gtid.ts';
 import { CommandError } from './client/kubectl.ts';
 import { JOB_DEADLINE_SECONDS, stateMessageOf, waitFor } from './client/poll-until-done.ts';
 import { readSource } from './client/read-source.ts';
@@ -16,7 +16,7 @@ import { waitForArchive, waitForTransaction } from './wait-for-archive.ts';
  */
 const STUCK: ReadonlySet<string> = new Set(['Restoring', 'Invalid', 'NameConflict', 'Refused']);
 
-type Target = Pick<NonNullable<MysqlSpec['restore']>, 'targetTime' | 'beforeGtid'>;
+type Target = Pick<NonNullable<MysqlSpec['restore']>, 'targetTime' | 'beforeGtid' | 'skipGtids'>;
 
 function targetOf({ at, before }: Invocation): Target {
   if (before === undefined) return at ? { targetTime: at } : {};
@@ -25,6 +25,15 @@ function targetOf({ at, before }: Invocation): Target {
   if (isSingleGtid(beforeGtid)) return { beforeGtid };
   throw new CommandError(
     `--before takes the GTID of one transaction, such as 3e11fa47-71ca-11e1-9e33-c80aa9429562:23, not "${before}". kubectl mysql history lists them`,
+  );
+}
+
+function skippedBy({ skip }: Invocation): Target {
+  if (skip === undefined) return {};
+  if (isGtidSet(skip) && !isEmpty(parseGtidSet(skip)))
+    return { skipGtids: formatGtidSet(parseGtidSet(skip)) };
+  throw new CommandError(
+    `--skip takes a GTID set, such as 3e11fa47-71ca-11e1-9e33-c80aa9429562:23:40-42, not "${skip}"`,
   );
 }
 
@@ -70,7 +79,7 @@ export async function restore(invocation: Invocation): Promise<number> {
     throw new CommandError(
       'name the Mysql to restore and the new Mysql, as in kubectl mysql restore shop shop-restored',
     );
-  const target = targetOf(invocation);
+  const target = { ...targetOf(invocation), ...skippedBy(invocation) };
   const { kubectl, mysql: source } = await readSource(invocation.kubectl, name, invocation.manifest);
   const manifest = manifestOfCopy(source, copy, target, invocation.hasEventsOff);
   const create = (...options: readonly string[]) =>
@@ -89,6 +98,7 @@ export async function restore(invocation: Invocation): Promise<number> {
         throw new CommandError(
           [
             degraded.message,
+            `To change its spec, which restarts the restore: ${kubectl.typed(`kubectl edit mysql ${copy}`)}`,
             `To try again, use another name. Or remove ${copy} and its volume claims, which loses all that they hold:`,
             `  ${kubectl.typed(`kubectl delete mysql ${copy}`)}`,
             `  ${kubectl.typed(`kubectl delete pvc -l ${LABEL.cluster}=${copy}`)}`,

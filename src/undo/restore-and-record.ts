@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import type { UndoTable } from '../api/undo.ts';
 import { type BackupJobContext, SHARED } from '../backup/job/context-and-shared-paths.ts';
 import { ArchiveReader } from '../backup/restore/binlog-archive-reader.ts';
+import { readStoppedReplay } from '../backup/restore/explain-stopped-replay.ts';
 import { fetchBackup } from '../backup/restore/fetch.ts';
 import { planRestore } from '../backup/restore/plan.ts';
 import { Permanent } from '../errors.ts';
@@ -30,7 +31,12 @@ export async function restoreAndRecord(
   const at = (path: string): string => join(job.settings.volume, path);
   const run = async (script: string, variables?: Record<string, string>): Promise<void> => {
     const { exitCode, message } = await server.run(script, variables);
-    if (exitCode !== 0) throw new Permanent(message || `${script} ended with ${exitCode}`);
+    if (exitCode === 0) return;
+    const stop = await readStoppedReplay({ volume: job.settings.volume, say: job.say });
+    if (!stop) throw new Permanent(message || `${script} ended with ${exitCode}`);
+    throw new Permanent(
+      `${stop.what}, so the data before the mistake cannot be restored exactly. To restore them without it, use kubectl mysql restore --before ${mistakes[0]?.gtid} --skip ${stop.gtid}`,
+    );
   };
   await run('facts.sh');
   await fetchBackup(job);

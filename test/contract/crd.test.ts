@@ -512,6 +512,20 @@ describe('a default can be written down and removed again', () => {
     }
   });
 
+  test('until a restore has finished, the CRD accepts both edits that get it past a transaction', async () => {
+    const gtid = '3e11fa47-71ca-11e1-9e33-c80aa9429562:23';
+    const restore = { targetTime: '2026-12-17T14:03:00Z' };
+    const mysql = await create(aMysql({ paused: true, backup: { store: { bucket: 'backups' } }, restore }));
+    await setStatus(mysql, { observedGeneration: 1 });
+    await change(mysql, { restore: { skipGtids: `${gtid}:40-42,${gtid.replace(':', ':tag:')}` } });
+    await change(mysql, { restore: { targetTime: null, beforeGtid: gtid } });
+    await assertRefused(change(mysql, { restore: { skipGtids: '23' } }), /must be a GTID set/);
+    await assertRefused(
+      change(mysql, { restore: { beforeGtid: null, backup: 'one' } }),
+      /replays no binary log/,
+    );
+  });
+
   test('after a restore has finished, the CRD refuses edits to spec.restore, except those that just spell out or remove a default value', async () => {
     const store = { bucket: 'backups' };
     const mysql = await create(aMysql({ paused: true, backup: { store }, restore: {} }));
@@ -525,6 +539,7 @@ describe('a default can be written down and removed again', () => {
       { targetTime: '2026-12-17T14:03:00Z' },
       { beforeGtid: '3e11fa47-71ca-11e1-9e33-c80aa9429562:23' },
       { allowMissingRows: true },
+      { skipGtids: '3e11fa47-71ca-11e1-9e33-c80aa9429562:23' },
       { server: { host: 'old.invalid', credentialsSecret: 'old' } },
       { store: { bucket: 'other' } },
       { store: { ...store, prefix: 'other' } },

@@ -220,6 +220,7 @@ describe('kubectl mysql history', { skip: requiresKubectl(), concurrency: 2 }, (
     const { stage, paths, plugin } = await aServedStage(context, { backup, config });
     await exits(1, plugin('restore', 'db', 'copy', '--before='), /GTID of one transaction/);
     await exits(1, plugin('restore', 'db', 'copy', `--before=${UUID}:5`, '--at=now'), /only one/);
+    await exits(1, plugin('restore', 'db', 'copy', '--skip=5'), /takes a GTID set/);
     await exits(1, plugin('history', 'db', `--before=${UUID}:5`), /takes no --before/);
     const archiveUpTo = (last: number) => {
       const status = formatArchiverStatus({
@@ -238,7 +239,14 @@ describe('kubectl mysql history', { skip: requiresKubectl(), concurrency: 2 }, (
       );
     };
     archiveUpTo(4);
-    void plugin('restore', 'db', 'copy', `--before=${UUID.toUpperCase()}:5`, '--events-off');
+    void plugin(
+      'restore',
+      'db',
+      'copy',
+      `--before=${UUID.toUpperCase()}:5`,
+      '--events-off',
+      `--skip=${UUID}:3:2`,
+    );
     await eventually(
       'it asks again',
       60,
@@ -248,6 +256,7 @@ describe('kubectl mysql history', { skip: requiresKubectl(), concurrency: 2 }, (
     archiveUpTo(5);
     const copy = await eventually('the copy exists', 60, async () => stage.live('Mysql', 'copy') ?? false);
     assert.equal(copy.spec.restore.beforeGtid, `${UUID}:5`);
+    assert.equal(copy.spec.restore.skipGtids, `${UUID}:2-3`);
     assert.deepEqual(copy.spec.config, { event_scheduler: 'OFF', max_connections: '90' });
   });
 });

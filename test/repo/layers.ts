@@ -33,7 +33,7 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
   'backup/repository': 'api mysql backup/store',
   'backup/job': 'api mysql backup/store backup/status backup/repository',
   'backup/full': 'api mysql backup/store backup/status backup/repository backup/job backup/restore',
-  'backup/compare': 'api mysql private-server backup/status backup/job backup/full',
+  'backup/compare': 'api mysql private-server backup/status backup/job backup/full backup/restore',
   'backup/restore': 'api mysql backup/store backup/status backup/repository backup/job',
   'backup/archiver':
     'api kubernetes mysql runtime backup/store backup/status backup/repository backup/restore',

@@ -9,6 +9,7 @@ import type { Queryable } from '../../mysql/sql/queryable.ts';
 import { type PrivateServer, withPrivateServer } from '../../private-server/control-temporary-mysqld.ts';
 import type { BackupJobContext } from '../job/context-and-shared-paths.ts';
 import { readChecksums, type TableSum } from '../job/live-table-checksums-file.ts';
+import { readStoppedReplay, verificationStopMessage } from '../restore/explain-stopped-replay.ts';
 import { parseTerminationMessage, type TerminationMessage } from '../status/termination-message.ts';
 import { computeTableChecksum } from './table-checksum.ts';
 import { differingTables, notCompared, type Restored, verdictOf } from './verdict.ts';
@@ -22,6 +23,8 @@ const TABLES_PER_START = 10_000;
 export const compare = ({ settings, say, signal }: BackupJobContext): Promise<TerminationMessage> =>
   withPrivateServer(process.env, signal, async (server) => {
     const { exitCode, message } = await server.run('adopt.sh', { ADOPT: 'compare' });
+    const stop = await readStoppedReplay({ volume: settings.volume, say });
+    if (stop) throw new Permanent(verificationStopMessage(stop));
     const outcome = parseTerminationMessage(message);
     if (exitCode !== 0 || !outcome || !('verified' in outcome))
       throw new Permanent(message || `adopt.sh ended with ${exitCode}`);

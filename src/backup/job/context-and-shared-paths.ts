@@ -47,6 +47,22 @@ export const SHARED = {
   /** The folder with the binary logs that adopt.sh replays. */
   log: 'job/log',
   /**
+   * The folder with the rewritten transactions (src/backup/restore/write-rewritten.ts), and with the
+   * following files. `backup fetch` empties it.
+   */
+  replay: 'job/replay',
+  /** The GTID set that the replay leaves out, and the tables of those transactions as JSON. */
+  skipped: 'job/replay/skipped',
+  skippedTables: 'job/replay/skipped.json',
+  /** The GTID of the transaction that replay.sh could not apply, and its message about that. */
+  stoppedAt: 'job/replay/stopped-at',
+  stopCause: 'job/replay/stop-cause',
+  /** The foreign keys that change their children, as replay.sh has found them. */
+  cascades: 'job/replay/cascades',
+  /** The server's log of a replay with `missingRows`, and a marker file if that log is incomplete. */
+  warnings: 'job/replay/warnings',
+  warningsCut: 'job/replay/warnings-cut',
+  /**
    * The list of tables with full-text indexes, which adopt.sh writes. The next two files give adopt.sh the
    * statements and server options for the rebuild.
    */

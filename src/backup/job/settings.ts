@@ -3,7 +3,7 @@
 import { type MysqlRef, PROGRESS_PORT, SQL_PORT } from '../../api/object-names-labels-and-ports.ts';
 import { microsOf } from '../../api/timestamp.ts';
 import { Permanent } from '../../errors.ts';
-import { isSingleGtid } from '../../mysql/gtid.ts';
+import { type GtidSet, isGtidSet, isSingleGtid, parseGtidSet } from '../../mysql/gtid.ts';
 import { windowStart } from '../repository/retention.ts';
 
 export interface Address {
@@ -33,6 +33,8 @@ export interface BackupJobSettings {
   readonly targetTime: number | undefined;
   /** Restore everything that was committed before this transaction. */
   readonly beforeGtid: string | undefined;
+  /** The transactions that the replay leaves out. */
+  readonly skipGtids: GtidSet;
   /** True if the replay may continue past a change whose rows are not in the binary log. */
   readonly allowMissingRows: boolean;
   /** True in a verification, which restores a backup only to test it. */
@@ -79,6 +81,7 @@ export function readSettings(env: Environment): BackupJobSettings {
     backup: env.BACKUP || undefined,
     targetTime: env.TARGET_TIME ? timeOf(env.TARGET_TIME) : undefined,
     beforeGtid: env.BEFORE_GTID ? gtidOf(env.BEFORE_GTID) : undefined,
+    skipGtids: gtidSetOf(env.SKIP_GTIDS ?? ''),
     allowMissingRows: env.ALLOW_MISSING_ROWS === 'true',
     verify: env.ADOPT === 'verify',
     volume: volumeIn(env),
@@ -111,6 +114,13 @@ function gtidOf(text: string): string {
   );
 }
 
+function gtidSetOf(text: string): GtidSet {
+  if (isGtidSet(text)) return parseGtidSet(text);
+  throw new Permanent(
+    `spec.restore.skipGtids must be a GTID set, like 3e11fa47-71ca-11e1-9e33-c80aa9429562:23:40-42, not "${text}"`,
+  );
+}
+
 export const settingsHelp = (): string =>
   [
     ['CLUSTER_NAMESPACE', 'namespace of the Mysql that owns the backups (required)'],
@@ -137,8 +147,9 @@ export const settingsHelp = (): string =>
     ['BACKUP', 'fetch: backup to restore without binlog replay (the latest recoverable state)'],
     ['TARGET_TIME', 'fetch: restore all commits up to this time, as in 2026-12-17T04:00:00.123456Z'],
     ['BEFORE_GTID', 'fetch: restore all commits before this transaction'],
+    ['SKIP_GTIDS', 'fetch: the GTID set of the transactions to leave out'],
     ['ALLOW_MISSING_ROWS', 'fetch: "true" to replay a change whose rows the binary log lacks'],
-    ['ADOPT', 'fetch: "verify" for backup verification'],
+    ['ADOPT', 'fetch, report: "verify" for backup verification'],
     ['HISTORY_QUERY', 'history: the filters and the limit, as JSON like {"limit":50}'],
     ['UNDO_REQUEST', 'undo: the GTID set to revert and the excluded tables, as JSON'],
     ['PRIMARY', 'undo: host:port of the Service that wakes the Mysql if none of DONORS answers'],

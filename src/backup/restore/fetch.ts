@@ -6,7 +6,7 @@ import { existsSync, statSync } from 'node:fs';
 import { readFile, rm, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Permanent } from '../../errors.ts';
-import { formatGtidSet, parseGtidSet, sameGtids, union } from '../../mysql/gtid.ts';
+import { formatGtidSet, intersection, isEmpty, parseGtidSet, sameGtids, union } from '../../mysql/gtid.ts';
 import { type BackupJobContext, SHARED } from '../job/context-and-shared-paths.ts';
 import { formatTerminationMessage } from '../job/format-termination-message.ts';
 import { formatSize, Progress } from '../job/log-transfer-progress.ts';
@@ -25,6 +25,7 @@ import { describeRestore, planRestore, type RestorePlan } from './plan.ts';
 import { giveUpComparison, planForChecksums } from './plan-restore-for-row-comparison.ts';
 import { serveProgress } from './serve-progress.ts';
 import { obstacleToReplay } from './server-compatibility.ts';
+import { skipTransactions } from './skip-transactions.ts';
 import { orUnusable, Unusable } from './unusable-error.ts';
 import { writeRelayLogs } from './write-relay-logs.ts';
 import { writeReplaySettings } from './write-replay-settings.ts';
@@ -107,18 +108,22 @@ async function download(found: RestorePlan, job: BackupJobContext): Promise<void
   // Fetch the log before the data: it is usually smaller, and may show that another backup is needed.
   const { selection, warning, hasMissingRows } = await writeSafeLog(
     plan,
-    (one, onUnsafe) => writeRelayLogs(one, log, at(SHARED.log), progress, onUnsafe),
+    (one, onUnsafe) => writeRelayLogs(one, log, settings.volume, progress, onUnsafe),
     at(SHARED.log),
     job,
   );
   await rm(at(SHARED.missingRows), { force: true });
-  if (hasMissingRows) await writeFile(at(SHARED.missingRows), '');
+  const notSkipped = await skipTransactions(job, selection.taken, parseGtidSet(gtidExecuted));
+  const isSkipping = !isEmpty(intersection(settings.skipGtids, selection.taken));
+  // Later transactions may need the rows of one that is left out.
+  const mayPassOver = hasMissingRows || (isSkipping && settings.allowMissingRows);
+  if (mayPassOver) await writeFile(at(SHARED.missingRows), '');
   await writeReplaySettings(backup.settings, at(SHARED.settings));
   await downloadData(backup, copy, progress, job);
   const leftOut = backup.tablesLeftOut
     ? ` The backup lacks the rows of tables that are not InnoDB (${backup.tablesLeftOut}).`
     : '';
-  const message = describeRestore(plan, selection) + leftOut + warning;
+  const message = describeRestore(plan, selection) + leftOut + warning + notSkipped;
   const outcome = (more = ''): TerminationMessage =>
     settings.verify ? { verified: { name, time } } : { restored: { message: message + more } };
   const promised = union(parseGtidSet(gtidExecuted), selection.taken);

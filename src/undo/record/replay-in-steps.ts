@@ -1,17 +1,19 @@
 /** Replays the binary log from the first mistake to the last on the restored copy, and stops around each. */
 import { createReadStream, createWriteStream } from 'node:fs';
-import { mkdir, rm, writeFile } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { mkdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { filterTransactions } from '../../mysql/binlog/filter-transactions.ts';
 import { mayHaveStatement, type Transaction } from '../../mysql/binlog/gtid-event.ts';
 import { GtidSetBuilder } from '../../mysql/binlog/gtid-set-builder.ts';
 import { type RowEvent, readRowEvents } from '../../mysql/binlog/read-row-events.ts';
+import { StatementBarriers } from '../../mysql/binlog/statement-barriers.ts';
 import { describeUnsafeTransaction, lacksRows } from '../../mysql/binlog/unsafe-to-replay.ts';
-import { formatGtidSet, type GtidSet, has, union } from '../../mysql/gtid.ts';
-import { quoteText } from '../../mysql/sql/quote.ts';
+import { type GtidSet, has, union } from '../../mysql/gtid.ts';
+import { CandidateFinder } from '../../mysql/joined-deletes/find-candidates.ts';
 import type { Mistake } from '../base/classify-mistakes.ts';
 import { CannotUndo, type UndoSession } from '../base/session.ts';
+import { Applier, type Candidates } from './applier.ts';
 
 /**
  * Transactions that follow each other in the log: one mistaken DDL statement, mistaken row changes, or good
@@ -27,6 +29,7 @@ export interface Stretch {
 export interface RelayLogs {
   readonly files: readonly string[];
   readonly stretches: readonly Stretch[];
+  readonly candidates: Candidates;
 }
 
 /** Writes the transactions that the copy lacks, up to the last mistake, as the relay logs of replay.sh. */
@@ -39,6 +42,8 @@ export async function writeStretches(
   const missing = new Map(mistakes.map((mistake) => [mistake.gtid, mistake]));
   const stretches: Stretch[] = [];
   const files: string[] = [];
+  const candidates: Candidates = new Map();
+  const barriers = new StatementBarriers();
   const taken = new GtidSetBuilder();
   const take = ({ source, number }: Transaction, mayBeDdl: boolean): void => {
     const gtid = `${source}:${number}`;
@@ -59,12 +64,13 @@ export async function writeStretches(
   for (const read of segments) {
     const wanted = filterTransactions(
       read(),
-      (transaction, event) => {
+      (transaction, event, position) => {
         const { source, number } = transaction;
         // Segments can overlap, so leave out what an earlier one has.
         const isWanted =
           missing.size > 0 && !has(executed, source, number) && !has(taken.set, source, number);
         if (isWanted) take(transaction, mayHaveStatement(event));
+        if (isWanted) barriers.see(event, position);
         return isWanted;
       },
       (unsafe) => {
@@ -72,26 +78,25 @@ export async function writeStretches(
       },
     );
     const path = join(folder, `relay-restore.${String(files.length + 1).padStart(6, '0')}`);
-    await pipeline(wanted, createWriteStream(path, { mode: 0o640 }));
+    const finder = new CandidateFinder();
+    await pipeline(finder.through(wanted), createWriteStream(path, { mode: 0o640 }));
+    await barriers.writeTo(path);
+    for (const candidate of finder.found) candidates.set(candidate.gtid, { ...candidate, path });
     files.push(path);
   }
   const [lost] = missing.keys();
   if (lost) throw new CannotUndo(`the archive does not lead from the first of the transactions to ${lost}`);
-  await writeFile(join(folder, 'relay-restore.index'), files.map((path) => `${path}\n`).join(''));
-  return { files, stretches };
+  return { files, stretches, candidates };
 }
 
-const CHANNEL = "FOR CHANNEL 'restore'";
-
 export class Replay {
-  readonly #db: UndoSession;
+  readonly #applier: Applier;
   readonly #logs: RelayLogs;
   readonly #events: AsyncGenerator<RowEvent>;
   #next: RowEvent | undefined;
-  #isOpen = false;
 
   constructor(db: UndoSession, logs: RelayLogs) {
-    this.#db = db;
+    this.#applier = new Applier(db, logs.files, logs.candidates);
     this.#logs = logs;
     this.#events = mistakenRowEvents(logs);
   }
@@ -109,23 +114,8 @@ export class Replay {
 
   /** Applies a stretch. Call it for each, in order. */
   async apply(stretch: Stretch): Promise<void> {
-    const { files, stretches } = this.#logs;
-    if (!this.#isOpen)
-      await this.#db.run(
-        `CHANGE REPLICATION SOURCE TO RELAY_LOG_FILE = ${quoteText(basename(files[0] ?? ''))}, RELAY_LOG_POS = 4, SOURCE_HOST = 'none' ${CHANNEL}`,
-      );
-    this.#isOpen = true;
-    const next = stretches[stretches.indexOf(stretch) + 1];
-    const until = next ? `UNTIL SQL_BEFORE_GTIDS = ${quoteText(next.first)}` : '';
-    await this.#db.run(`START REPLICA SQL_THREAD ${until} ${CHANNEL}`);
-    const wait = `SELECT WAIT_FOR_EXECUTED_GTID_SET(${quoteText(formatGtidSet(stretch.gtids.set))}, 1)`;
-    while (await this.#db.number(wait)) {
-      // The restored copy has no performance_schema, so look for the applier among the sessions.
-      const threads = "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = 'system user'";
-      if (!(await this.#db.number(threads)) && (await this.#db.number(wait)))
-        throw new CannotUndo(`the binary log cannot be replayed from ${stretch.first} on`);
-    }
-    await this.#db.run(`STOP REPLICA ${CHANNEL}`);
+    const { stretches } = this.#logs;
+    await this.#applier.apply(stretch.gtids.set, stretches[stretches.indexOf(stretch) + 1]?.first);
   }
 }
 

@@ -30,6 +30,7 @@ import { poolerServer } from './areas/pooler-server.ts';
 import { preflight } from './areas/preflight.ts';
 import { promotionProof } from './areas/promotion-proof.ts';
 import { purge } from './areas/purge.ts';
+import { replayErrors } from './areas/replay-errors.ts';
 import { requests } from './areas/requests.ts';
 import { routing } from './areas/routing.ts';
 import { sessions } from './areas/sessions.ts';
@@ -83,6 +84,7 @@ export const guards: readonly Guard[] = [
   ...undo,
   ...sources,
   ...unsafe,
+  ...replayErrors,
   ...unlogged,
   ...healing,
   ...comparison,

@@ -13,6 +13,7 @@ import { jobTemplate } from '../../desired/job-template.ts';
 import { withTlsTrustMount } from '../../desired/job-tls-trust.ts';
 import type { PodDefaults } from '../../desired/operator-settings-types.ts';
 import { ownedMetadata } from '../../desired/owner-references.ts';
+import { REPORT_FOLLOWS } from './desired-restore.ts';
 
 type Backup = NonNullable<MysqlSpec['backup']>;
 
@@ -75,7 +76,12 @@ export const verifyJob = (
           FETCH,
           { name: 'compare', of: 'operator', run: 'compare', env, withServer: true },
         ]
-      : [FACTS, FETCH, { name: 'adopt', of: 'member', run: 'adopt.sh', env }],
+      : [
+          FACTS,
+          FETCH,
+          { name: 'adopt', of: 'member', run: 'adopt.sh', env: [...env, REPORT_FOLLOWS] },
+          { name: 'report', of: 'operator', run: 'report', env },
+        ],
   });
 
 export const suspended = ({ spec, ...rest }: Named<CronJob>): Named<CronJob> => ({

@@ -111,11 +111,14 @@ export const isScriptedSeed = ({ spec }: Job): boolean =>
 /** The name of the first container that runs after a restore Job has copied the data. */
 export const ADOPT_CONTAINER = 'adopt';
 
+/** Makes adopt.sh leave the message about a transaction that it cannot apply to the next step. */
+export const REPORT_FOLLOWS: EnvVar = { name: 'REPORT_FOLLOWS', value: 'yes' };
+
 /**
  * The steps that turn the copied data into a member's data directory. They run in sequence, so that the pod
  * needs no more resources than a member.
  */
-const ADOPTION: readonly Step[] = [
+const adoption = (replaysLog: boolean): readonly Step[] => [
   {
     name: ADOPT_CONTAINER,
     of: 'member',
@@ -123,8 +126,10 @@ const ADOPTION: readonly Step[] = [
     env: [
       { name: 'ADOPT', value: 'prepare' },
       { name: 'FULL_TEXT_QUERY', value: LISTING_QUERY },
+      ...(replaysLog ? [REPORT_FOLLOWS] : []),
     ],
   },
+  ...(replaysLog ? [{ name: 'report', of: 'operator', run: 'report' } as const] : []),
   { name: 'full-text', of: 'operator', run: 'full-text', growsWithTables: true },
   { name: 'finish', of: 'member', run: 'adopt.sh', env: [{ name: 'ADOPT', value: 'finish' }] },
 ];
@@ -153,7 +158,7 @@ function seed(mysql: Mysql, follow: NonNullable<MysqlSpec['follow']>): Work {
 }
 
 function stepsFromStore(restore: Restore): readonly [Step, ...Step[]] {
-  const { store, name, namespace, backup, targetTime, beforeGtid, allowMissingRows } = restore;
+  const { store, name, namespace, backup, targetTime, beforeGtid, skipGtids, allowMissingRows } = restore;
   const env = Object.entries({
     // Error messages about the store name this spec field.
     STORE_FIELD: store && 'spec.restore.store',
@@ -162,12 +167,13 @@ function stepsFromStore(restore: Restore): readonly [Step, ...Step[]] {
     BACKUP: backup,
     TARGET_TIME: targetTime,
     BEFORE_GTID: beforeGtid,
+    SKIP_GTIDS: skipGtids,
     ALLOW_MISSING_ROWS: allowMissingRows && 'true',
   }).flatMap(([variable, value]): EnvVar[] => (value ? [{ name: variable, value }] : []));
   return [
     { name: 'facts', of: 'member', run: 'facts.sh' },
     { name: 'fetch', of: 'operator', run: 'fetch', env },
-    ...ADOPTION,
+    ...adoption(true),
   ];
 }
 
@@ -185,5 +191,5 @@ function stepsFromServer({
     secret('CLONE_USER', 'username'),
     secret('CLONE_PASSWORD', 'password'),
   ];
-  return [{ name: 'clone', of: 'member', run: 'clone.sh', env }, ...ADOPTION];
+  return [{ name: 'clone', of: 'member', run: 'clone.sh', env }, ...adoption(false)];
 }

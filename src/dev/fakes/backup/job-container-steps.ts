@@ -115,6 +115,11 @@ export const STEPS: Readonly<Record<string, Step>> = {
   },
   seed: { durationMs: 1_000, run: seed, next: { durationMs: 3_000, run: adopt } },
   adopt: { durationMs: 1_500, run: adopt },
+  // A simulated replay applies every transaction, so there is only a verification's outcome to pass on.
+  report: {
+    durationMs: 100,
+    run: async ({ env, left }) => (env.ADOPT === 'verify' ? left.outcome : undefined),
+  },
   // Simulated tables have no full-text indexes to rebuild.
   'full-text': { durationMs: 100, run: async () => undefined },
 };

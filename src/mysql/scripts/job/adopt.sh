@@ -32,6 +32,7 @@ place() {
   say 'the data is in place'
 }
 if [ "$ADOPT" = finish ]; then
+  [ ! -e "$REPLAY/stopped-at" ] || give_up "$(<"$REPLAY/stop-cause")"
   if [ -s "$JOB/fts.sql" ]; then
     EXTRA_CONFIG+=$'\n'$(<"$JOB/fts.cnf")
     start_private "$COPY"

@@ -145,6 +145,7 @@ stop_private() {
 broken() {
   local line error='' words='' cause=''
   while IFS= read -r line; do
+    [[ $line != *'[Warning]'*'Could not execute'* ]] || continue # A row that allowMissingRows has passed over.
     lines "$line" >&2
     case $line in
       *'[ERROR]'*"${2:-}"*) error=${error:-${line#*'[ERROR] '}} ;;

@@ -7,6 +7,7 @@ LOOK=${LOOK:-5}
 # The folder in which `backup fetch` puts the replay settings of the members that wrote the log. If it is
 # missing, the settings of this Mysql apply.
 RECORDED=$JOB/settings
+. "$SCRIPTS/replay-errors.sh"
 
 has_log() { [ -e "$JOB/log/relay-restore.000001" ]; }
 # Prints the my.cnf lines for a replay. Without replicate_same_server_id, the server would silently skip all
@@ -21,8 +22,8 @@ replay_options() {
   # still names the disabled one.
   while read -r line; do [[ $line != disabled_storage_engines* ]] || echo "$line"; done <"$CONFIG/my.cnf"
   [ ! -d "$RECORDED" ] || lines "$(<"$RECORDED/static.cnf")"
-  # With spec.restore.allowMissingRows, tolerate changes to missing rows, and suppress the warning for each.
-  [ ! -e "$JOB/missing-rows" ] || lines loose_{slave,replica}_exec_mode=IDEMPOTENT log_error_verbosity=1
+  # With spec.restore.allowMissingRows, tolerate changes to missing rows. The server logs a warning for each.
+  [ ! -e "$JOB/missing-rows" ] || lines loose_{slave,replica}_exec_mode=IDEMPOTENT
 }
 
 # Loads the time zone tables if they are empty. The log refers to time zones by name, and the backup may have
@@ -75,6 +76,7 @@ resume() {
   if [ -n "$ignored" ]; then
     own "SELECT GTID_SUBTRACT($(quoted "$(<"$JOB/statements")"), @@gtid_executed)"; statements=${answer//$'\n'}
   fi
+  keep_warnings
   : >"$LOG"
   # shellcheck disable=SC2016 # The single quotes belong to the SQL.
   verbatim "$(resume_replay "$ignored")${statements:+ UNTIL SQL_BEFORE_GTIDS = '$statements'} FOR CHANNEL 'restore'"
@@ -84,9 +86,9 @@ resume() {
 busy_threads="SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = 'system user'
 AND STATE NOT LIKE 'Waiting for an event from Coordinator' AND STATE NOT LIKE '%has read all relay log%'"
 
-# Reads the channel's status into `running`, `error_number` and `source_position`, and sets `reached` to the
-# number of bytes replayed. File sizes come from `sizes`, because the server deletes each file that it has
-# applied.
+# Reads the channel's status into `running`, `error_number`, `failed` (a GTID) and `source_position`, and sets
+# `reached` to the number of bytes replayed. File sizes come from `sizes`, because the server deletes each
+# file that it has applied.
 look() {
   local name value file=1 position=0 size
   own "$(replay_status)" --vertical --column-names
@@ -97,6 +99,7 @@ look() {
       Replica_SQL_Running|Slave_SQL_Running) running=${value# } ;;
       Exec_Source_Log_Pos|Exec_Master_Log_Pos) source_position=${value# } ;;
       Last_SQL_Errno) error_number=${value# } ;;
+      Last_SQL_Error) failed=''; [[ ! $value =~ $FAILED_TRANSACTION ]] || failed=${BASH_REMATCH[1]} ;;
     esac
   done <<<"$answer"
   reached=$position
@@ -106,8 +109,10 @@ look() {
 # literal.
 replay() {
   local running reached files sizes=() total=0 size was_busy=yes error_number source_position ignored='' statements='' wait=$LOOK told=$SECONDS
-  local stuck_at='' tries=0 engines="= 'MEMORY'"
+  local stuck_at='' tries=0 engines="= 'MEMORY'" failed='' workers='' serial_from='' entry=()
+  rm -f "$REPLAY/stopped-at"
   has_log || return 0
+  begin_report
   open_channel
   # Read the sizes in batches, because a month of logs has more files than fit on one command line.
   while [ "${#sizes[@]}" -lt "${#files[@]}" ]; do mapfile -t -O "${#sizes[@]}" sizes < <(stat -c %s "${files[@]:${#sizes[@]}:1000}"); done
@@ -120,22 +125,29 @@ replay() {
     look
     if [ "$running" != Yes ]; then
       if [ "$error_number" = 0 ] && [ -n "$statements" ]; then ignored=''
-      elif [ -e "$JOB/statements" ] && leave_out; then
-        say "trying again without the rows of tables with ENGINE $engines"
-        wait=0.05 # Poll faster, because the applier will now stop often.
+      else
+        if [ -z "$workers" ]; then use_one_worker
+        elif apply_rewritten; then say "applied $failed with its deletes rewritten"
+        elif [ -e "$JOB/statements" ] && leave_out; then say "trying again without the rows of tables with ENGINE $engines"
+        else stop_replay; fi
+        wait=0.05 # Poll faster, because the applier may now stop often.
         [ "$source_position" != 4 ] || rewind # Position 4 is the start of a file.
-      else broken 'the log cannot be replayed' "channel 'restore'"; fi
+      fi
       resume
       was_busy=yes
       continue
     fi
-    [ "$wait" = "$LOOK" ] || [ $((SECONDS - told)) -gt "$LOOK" ] || continue
+    limit_warnings
+    [ "$wait" = "$LOOK" ] || [ $((SECONDS - told)) -gt "${LOOK%.*}" ] || continue
     told=$SECONDS
     say "replayed $((reached * 100 / total)) % of $((total / 1048576)) MiB"
+    if use_all_workers; then resume; was_busy=yes; continue; fi
     own "$busy_threads"
     [ -n "$was_busy" ] || [ "$answer" != 0 ] || break
     was_busy=${answer#0}
   done
   own "$(end_replay)"
+  keep_warnings
+  ! leaves_changes_out || record_cascades
   say 'the replay has ended'
 }

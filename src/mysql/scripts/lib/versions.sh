@@ -151,18 +151,20 @@ recovery_account() {
 forget_sources() { echo "RESET $(replica_word) ALL"; }
 
 # replay_channel FIRST_FILE: Prints the statement that creates the channel for a replay. The channel's name,
-# `restore`, is also part of the names of the relay logs that `backup fetch` writes.
+# `restore`, is also part of the names of the relay logs that `backup fetch` writes. A caller can
+# set `channel` to address another one with these functions.
 replay_channel() {
-  echo "$(change_source "RELAY_LOG_FILE = '$1', RELAY_LOG_POS = 4, SOURCE_HOST = 'none'") FOR CHANNEL 'restore';"
+  echo "$(change_source "RELAY_LOG_FILE = '$1', RELAY_LOG_POS = 4, SOURCE_HOST = 'none'") FOR CHANNEL '${channel:-restore}';"
 }
-replay_status() { echo "SHOW $(replica_word) STATUS FOR CHANNEL 'restore'"; }
+replay_status() { echo "SHOW $(replica_word) STATUS FOR CHANNEL '${channel:-restore}'"; }
 # resume_replay TABLES: Prints the statements that start the applier, ignoring changes to these tables. The
 # caller may append UNTIL and FOR CHANNEL.
 resume_replay() {
-  echo "CHANGE REPLICATION FILTER REPLICATE_IGNORE_TABLE = ($1) FOR CHANNEL 'restore';"
+  echo "CHANGE REPLICATION FILTER REPLICATE_IGNORE_TABLE = ($1) FOR CHANNEL '${channel:-restore}';"
   echo "START $(replica_word) SQL_THREAD"
 }
-end_replay() { echo "STOP $(replica_word) FOR CHANNEL 'restore'"; }
+end_replay() { echo "STOP $(replica_word) FOR CHANNEL '${channel:-restore}'"; }
+workers_variable() { if at_least 8.0.26; then echo replica_parallel_workers; else echo slave_parallel_workers; fi; }
 
 # --- Fencing (src/mysql/group/keep-primary-read-only.ts). If this member action is disabled, an elected
 # primary stays read-only.

@@ -63,6 +63,21 @@ export const CASES: readonly Case[] = [
     checks: [['SELECT * FROM users ORDER BY id', '1,ann,10 | 2,bea,20 | 4,dan,']],
   },
   {
+    title:
+      'reverts joined DELETEs of parents and their children, which MySQL cannot replay as it has logged them',
+    given: SHOP,
+    history: [
+      mistake('DELETE u, o FROM users u LEFT JOIN orders o ON o.user_id = u.id WHERE u.id = 2'),
+      good(
+        "INSERT INTO users VALUES (4, 'dan', 40)",
+        'INSERT INTO orders VALUES (4, 1, 41)',
+        'DELETE u, o FROM users u LEFT JOIN orders o ON o.user_id = u.id WHERE u.id = 4',
+      ),
+      mistake('DELETE u, o FROM users u LEFT JOIN orders o ON o.user_id = u.id WHERE u.id = 1'),
+    ],
+    checks: [ALL_USERS, ALL_ORDERS, ALL_NOTES],
+  },
+  {
     title: 'sees a change of letter case, and of the last digit of a FLOAT',
     given: [
       'CREATE TABLE t (k VARCHAR(9) PRIMARY KEY, s TEXT, f FLOAT)',

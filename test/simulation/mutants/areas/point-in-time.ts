@@ -153,7 +153,7 @@ export const pointInTime: readonly Guard[] = [
     name: 'strict-replay',
     against: 'a replay passes over missing rows that nobody has allowed',
     file: 'src/backup/restore/fetch.ts',
-    find: 'if (hasMissingRows) ',
+    find: 'if (mayPassOver) ',
     replace: '',
     killers: ['src/backup/restore/point-in-time.test.ts'],
   },

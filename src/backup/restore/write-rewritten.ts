@@ -1,0 +1,83 @@
+/**
+ * Writes a second form of each transaction with a joined DELETE (src/mysql/joined-deletes). replay.sh turns
+ * to it only if the original cannot be applied, so a log that replays by itself is never altered.
+ */
+import { type FileHandle, open, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Candidate } from '../../mysql/joined-deletes/find-candidates.ts';
+import { Rewrite } from '../../mysql/joined-deletes/rewrite.ts';
+import { DirtyFiles } from '../repository/dirty-files.ts';
+
+const BATCH_BYTES = 256 * 1024;
+
+/**
+ * Fills a folder with these files:
+ *
+ * - `rewritten` has one small binlog file after another, each with one transaction.
+ * - `rewritten.index` has a line for each: its GTID, offset, length and the number of its precondition.
+ * - `precondition.N` has the query that must return 1 before the transaction is applied.
+ */
+export class RewrittenTransactions {
+  readonly #folder: string;
+  readonly #maxBytes: number;
+  readonly #preconditions = new Map<string, number>();
+  readonly #dirty = new DirtyFiles();
+  #bytes = 0;
+
+  /** Transactions beyond `maxBytes` get no second form, because most of them will not need one. */
+  constructor(folder: string, maxBytes: number) {
+    this.#folder = folder;
+    this.#maxBytes = maxBytes;
+  }
+
+  /** Adds the candidates of one relay log. Call it for each log, in order. */
+  async add(path: string, candidates: readonly Candidate[]): Promise<void> {
+    if (candidates.length === 0) return;
+    await using log = await open(path);
+    await using file = await open(join(this.#folder, 'rewritten'), 'a', 0o640);
+    const lines: string[] = [];
+    for (const candidate of candidates) {
+      const start = this.#bytes;
+      const rewrite = new Rewrite(log.fd, candidate);
+      // A transaction that cannot be rewritten must not end a restore that may not need its second form.
+      const isWritten = await this.#append(file, rewrite).catch(() => false);
+      if (isWritten) {
+        const precondition = await this.#numberOf(rewrite.precondition.query);
+        lines.push(`${candidate.gtid} ${start} ${this.#bytes - start} ${precondition}\n`);
+      } else if (this.#bytes > start) {
+        await file.truncate(start);
+        this.#bytes = start;
+      }
+    }
+    await writeFile(join(this.#folder, 'rewritten.index'), lines.join(''), { flag: 'a' });
+  }
+
+  /** Resolves with false if the transaction is unchanged or does not fit. A part of it may be written then. */
+  async #append(file: FileHandle, rewrite: Rewrite): Promise<boolean> {
+    const batch: Buffer[] = [];
+    let bytes = 0;
+    const flush = async (): Promise<void> => {
+      this.#bytes += bytes;
+      await file.appendFile(Buffer.concat(batch.splice(0)));
+      await this.#dirty.wrote(join(this.#folder, 'rewritten'), bytes);
+      bytes = 0;
+    };
+    for (const event of rewrite.file()) {
+      batch.push(event);
+      bytes += event.length;
+      if (this.#bytes + bytes > this.#maxBytes) return false;
+      if (bytes >= BATCH_BYTES) await flush();
+    }
+    if (rewrite.hasChanged) await flush();
+    return rewrite.hasChanged;
+  }
+
+  async #numberOf(query: string): Promise<number> {
+    const known = this.#preconditions.get(query);
+    if (known !== undefined) return known;
+    const number = this.#preconditions.size;
+    this.#preconditions.set(query, number);
+    await writeFile(join(this.#folder, `precondition.${number}`), query);
+    return number;
+  }
+}
