@@ -187,6 +187,10 @@ const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "STOP SLAVE FOR CHANNEL 'restore'": '5.7.22 to 8.0.21',
     "STOP REPLICA FOR CHANNEL 'restore'": '8.0.22 to 9.7.4',
   },
+  workers_variable: {
+    slave_parallel_workers: '5.7.22 to 8.0.23',
+    replica_parallel_workers: '8.0.26 to 9.7.4',
+  },
   is_fenced: {
     FALSE: '5.7.22 to 8.0.23',
     "EXISTS (SELECT 1 FROM performance_schema.replication_group_member_actions WHERE name = 'mysql_disable_super_read_only_if_primary' AND NOT enabled)":

@@ -17,7 +17,10 @@ export interface PassedOver {
   readonly sentences: string;
 }
 
-/** MySQL does not quote the names, so the first dot is taken to end that of the database. */
+/**
+ * MySQL does not quote the names. The first dot is taken to end that of the database, and the first semicolon
+ * that of the table, because a row's values can follow it.
+ */
 const WARNING =
   /^\S+ \d+ \[Warning\] .*? transaction '([\w:-]+):(\d+)'.*? Could not execute \w+ event on table (.*?)\.(.*?); /;
 
@@ -41,15 +44,15 @@ export async function readPassedOver(
     table.rows += 1;
     tables.set(`${schema}.${name}`, table);
   }
-  if (!first) return { tables: [], sentences: ' No change had to be passed over.' };
+  const rest = existsSync(join(volume, SHARED.warningsCut))
+    ? ' There were too many warnings to record them all, so other tables may differ too.'
+    : '';
+  if (!first) return { tables: [], sentences: rest || ' No change had to be passed over.' };
   const found = [...tables.values()];
   for (const table of found) say(`row changes passed over in ${shownTable(table)}: ${table.rows}`);
   say(`these transactions were not applied in full: ${formatGtidSet(transactions.set)}`);
   const total = count(transactions.set);
   const where = total === 1 ? `transaction ${first}` : `${total} transactions from ${first} on`;
-  const rest = existsSync(join(volume, SHARED.warningsCut))
-    ? ' There were too many to record them all, so other tables may differ too.'
-    : '';
   return {
     tables: found,
     sentences: ` Passed over changes to ${listTablesBriefly(found)} in ${where}.${rest}`,

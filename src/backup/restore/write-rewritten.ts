@@ -52,7 +52,7 @@ export class RewrittenTransactions {
     await writeFile(join(this.#folder, 'rewritten.index'), lines.join(''), { flag: 'a' });
   }
 
-  /** Resolves with false if the transaction is unchanged or does not fit. A part of it may be written then. */
+  /** Resolves with false if the transaction is unchanged or does not fit. A part may be written then. */
   async #append(file: FileHandle, rewrite: Rewrite): Promise<boolean> {
     const batch: Buffer[] = [];
     let bytes = 0;

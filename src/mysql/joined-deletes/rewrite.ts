@@ -20,7 +20,7 @@ type Method =
    * delete, its rows are then inserted and deleted again, so that their cascades reach the unlogged rows.
    */
   | { readonly is: 'repeat' }
-  /** Partial images cannot be inserted, so the deletes from `table`, which came first, go after the others. */
+  /** Partial images cannot be inserted, so the deletes from the first `table` go after the others. */
   | { readonly is: 'reorder'; readonly table: number };
 
 interface MappedTable {
@@ -164,7 +164,7 @@ function methodFor(last: Buffer, table: number | undefined): Method {
   return table === undefined ? { is: 'repeat' } : { is: 'reorder', table };
 }
 
-/** Advances `ahead` to the end of the statement, and yields the deletes that go before all its other events. */
+/** Advances `ahead` to the end of the statement, and yields the deletes that go before its other events. */
 function* firstDeletes(ahead: Generator<Step>, wanted: number, method: Method): Generator<Buffer> {
   if (method.is === 'correct') return;
   for (let next = ahead.next(); !next.done; next = ahead.next()) {

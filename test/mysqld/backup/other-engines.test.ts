@@ -101,6 +101,6 @@ describe('tables of other engines', { skip: noMysqld || without('clone', '8.0.17
     const { message, numbers } = await restored({ allowMissingRows: true });
     assert.deepEqual(numbers, [5, 7]);
     assert.match(message, /Rows are missing: .*team\.export/);
-    assert.match(message, /Passed over changes to team\.export in transaction/);
+    assert.match(message, /Passed over changes to team\.export, .* in \d+ transactions/);
   });
 });

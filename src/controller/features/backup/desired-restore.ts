@@ -112,7 +112,7 @@ export const isScriptedSeed = ({ spec }: Job): boolean =>
 export const ADOPT_CONTAINER = 'adopt';
 
 /** Makes adopt.sh leave the message about a transaction that it cannot apply to the next step. */
-export const REPORT_FOLLOWS: EnvVar = { name: 'REPORT_FOLLOWS', value: 'yes' };
+export const REPORT_FOLLOWS: EnvVar = { name: 'MYSQL_REPORT_FOLLOWS', value: 'yes' };
 
 /**
  * The steps that turn the copied data into a member's data directory. They run in sequence, so that the pod

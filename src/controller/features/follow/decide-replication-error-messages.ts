@@ -28,8 +28,8 @@ const TOO_LARGE =
  */
 const DOES_NOT_FIT =
   "cannot be applied to the data here, and the primary's log names the table. Either the data differ from the source's, or the source has run a statement " +
-  'that MySQL cannot replicate, such as a joined DELETE of a parent and its child. It is retried and never skipped. ' +
-  `If the error stays, only a new copy gets past it: stop such statements on the source, ${SEED_AGAIN}`;
+  'that MySQL cannot replicate, such as a joined DELETE of a parent and its child. It is retried and never skipped, so remove the cause if you can. ' +
+  `Otherwise only a new copy gets past it: stop such statements on the source, ${SEED_AGAIN}`;
 
 const APPLIER_ADVICE: Readonly<Record<string, string>> = {
   // A missing row, a duplicate key, two foreign key errors, and a column of another type.

@@ -145,7 +145,8 @@ stop_private() {
 broken() {
   local line error='' words='' cause=''
   while IFS= read -r line; do
-    [[ $line != *'[Warning]'*'Could not execute'* ]] || continue # A row that allowMissingRows has passed over.
+    # Leave out the warning for each row that allowMissingRows has passed over, which may hold its values.
+    [[ $line != *'[Warning]'*'Could not execute'* ]] || continue
     lines "$line" >&2
     case $line in
       *'[ERROR]'*"${2:-}"*) error=${error:-${line#*'[ERROR] '}} ;;

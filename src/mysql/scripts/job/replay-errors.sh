@@ -7,7 +7,7 @@
 REPLAY=$JOB/replay
 FAILED_TRANSACTION="failed executing transaction '([0-9a-z_:-]+)'"
 # The bytes of warnings that are kept, which is enough for about 100,000 rows.
-MOST_WARNINGS=${MOST_WARNINGS:-50000000}
+MOST_WARNINGS=50000000
 # With a warning for each missing row, the server's log can outgrow the pod's own small volume.
 [ ! -e "$JOB/missing-rows" ] || LOG=$JOB/mysqld.log
 
@@ -85,15 +85,15 @@ await_rewritten() {
   done
 }
 
-# Ends the script at a transaction that cannot be applied. With REPORT_FOLLOWS it exits with 0, because the
-# Job's next step then fails with a message that has the transaction's time and tables.
+# Ends the script at a transaction that cannot be applied. With MYSQL_REPORT_FOLLOWS it exits with 0, because
+# the Job's next step then fails with a message that has the transaction's time and tables.
 stop_replay() {
-  local words=('the log cannot be replayed' "channel 'restore'")
-  [ -n "$failed" ] || broken "${words[@]}"
+  local failure=('the log cannot be replayed' "channel 'restore'")
+  [ -n "$failed" ] || broken "${failure[@]}"
   record_cascades
   : >"$REPLAY/stop-cause"
-  (TERMINATION_LOG=$REPLAY/stop-cause broken "${words[@]}") || :
+  (TERMINATION_LOG=$REPLAY/stop-cause broken "${failure[@]}") || :
   lines "$failed" >"$REPLAY/stopped-at"
-  [ -z "${REPORT_FOLLOWS:-}" ] || exit 0
+  [ -z "${MYSQL_REPORT_FOLLOWS:-}" ] || exit 0
   give_up "$(<"$REPLAY/stop-cause")"
 }
