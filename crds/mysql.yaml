@@ -83,6 +83,7 @@ spec:
                 [[self.spec.restore, oldSelf.spec.restore].map(one, [
                 one.?name.orValue(self.metadata.name), one.?__namespace__.orValue(''), one.?backup.orValue(''),
                 one.?targetTime.orValue(''), one.?beforeGtid.orValue(''), string(one.?allowMissingRows.orValue(false)),
+                one.?skipGtids.orValue(''),
                 one.?server.?host.orValue(''), string(one.?server.?port.orValue(0)),
                 has(one.store) ? one.store.bucket : self.spec.?backup.?store.?bucket.orValue(''),
                 has(one.store) ? one.store.?prefix.orValue('') : self.spec.?backup.?store.?prefix.orValue(''),
@@ -837,9 +838,20 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches('^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}(:[a-zA-Z_][a-zA-Z0-9_]{0,31})?:[1-9][0-9]{0,15}$')
                           message: 'beforeGtid must be a single transaction, for example "3e11fa47-71ca-11e1-9e33-c80aa9429562:23"'
+                    skipGtids:
+                      type: string
+                      maxLength: 2000
+                      description: >-
+                        GTID set of the transactions to leave out of the replay, for a restore that stops at one that cannot be applied. The
+                        Event Restored lists the tables that may then differ.
+                      x-kubernetes-validations:
+                        - rule: self.matches('^([0-9a-fA-F-]{36}(:[a-zA-Z0-9_-]+)+(, ?|$))+$')
+                          message: 'skipGtids must be a GTID set, for example "3e11fa47-71ca-11e1-9e33-c80aa9429562:23:40-42"'
                     allowMissingRows:
                       type: boolean
-                      description: Replay a change whose rows the binary log lacks, such as a converted MEMORY table. Those rows are then missing.
+                      description: >-
+                        Replay a change whose rows the binary log lacks, such as a converted MEMORY table. Those rows are then missing. After
+                        such a change, or with skipGtids, changes that need a missing row are passed over and reported.
                     encryptionSecret:
                       type: string
                       maxLength: 253
@@ -856,10 +868,12 @@ spec:
                           maxLength: 253
                           description: Secret with the keys username and password of an account with the privilege BACKUP_ADMIN.
                   x-kubernetes-validations:
-                    - rule: "!has(self.server) || !(has(self.store) || has(self.name) || has(self.__namespace__) || has(self.backup) || has(self.targetTime) || has(self.beforeGtid))"
+                    - rule: "!has(self.server) || !(has(self.store) || has(self.name) || has(self.__namespace__) || has(self.backup) || has(self.targetTime) || has(self.beforeGtid) || has(self.skipGtids))"
                       message: "spec.restore takes its data from a server or from a store: remove the one or the other"
                     - rule: "[has(self.backup), has(self.targetTime), has(self.beforeGtid)].filter(given, given).size() < 2"
                       message: "spec.restore takes one of backup, targetTime and beforeGtid: remove the others"
+                    - rule: "!has(self.backup) || !has(self.skipGtids)"
+                      message: "spec.restore.backup replays no binary log, so skipGtids has nothing to leave out: remove one"
                 follow:
                   type: object
                   description: >-

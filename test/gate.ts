@@ -25,6 +25,7 @@ export const ON_9_7 = [
   'test/mysqld/agent/unlogged.test.ts',
   'test/mysqld/agent/writable.test.ts',
   'test/mysqld/backup/backup.test.ts',
+  'test/mysqld/backup/failed-transactions.test.ts',
   'test/mysqld/backup/full-text.test.ts',
   'test/mysqld/backup/jobs.test.ts',
   'test/mysqld/backup/lost-cluster.test.ts',

@@ -973,7 +973,11 @@ targetTime?: string
  */
 beforeGtid?: string
 /**
- * Replay a change whose rows the binary log lacks, such as a converted MEMORY table. Those rows are then missing.
+ * GTID set of the transactions to leave out of the replay, for a restore that stops at one that cannot be applied. The Event Restored lists the tables that may then differ.
+ */
+skipGtids?: string
+/**
+ * Replay a change whose rows the binary log lacks, such as a converted MEMORY table. Those rows are then missing. After such a change, or with skipGtids, changes that need a missing row are passed over and reported.
  */
 allowMissingRows?: boolean
 /**

@@ -109,6 +109,7 @@ export const TESTS_BY_PATH: Readonly<Record<string, readonly string[]>> = {
     'test/mysqld/pod',
     'test/mysqld/upgrade/own-scripts.test.ts',
   ],
+  'src/mysql/joined-deletes': ['test/mysqld/backup/failed-transactions.test.ts', 'test/mysqld/undo'],
   'src/mysql/scripts/job': ['test/integration/shellcheck.test.ts', 'test/mysqld/backup'],
   'src/mysql/source': ['test/mysqld/follow'],
   'src/mysql/tenants': [...SIMULATION, 'test/mysqld/accounts'],
