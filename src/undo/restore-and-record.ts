@@ -35,7 +35,7 @@ export async function restoreAndRecord(
     const stop = await readStoppedReplay({ volume: job.settings.volume, say: job.say });
     if (!stop) throw new Permanent(message || `${script} ended with ${exitCode}`);
     throw new Permanent(
-      `${stop.what}, so the data before the mistake cannot be restored exactly. To restore them without it, use kubectl mysql restore --before ${mistakes[0]?.gtid} --skip ${stop.gtid}`,
+      `${stop.what}, so the data before the mistake cannot be restored exactly. To restore them without it, use kubectl mysql restore NAME NEW-NAME --before ${mistakes[0]?.gtid} --skip ${stop.gtid}`,
     );
   };
   await run('facts.sh');

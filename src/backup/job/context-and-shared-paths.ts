@@ -57,6 +57,8 @@ export const SHARED = {
   /** The GTID of the transaction that replay.sh could not apply, and its message about that. */
   stoppedAt: 'job/replay/stopped-at',
   stopCause: 'job/replay/stop-cause',
+  /** The GTIDs of the transactions whose rewritten form did not fit on the volume, one to a line. */
+  notRewritten: 'job/replay/not-rewritten',
   /** The foreign keys that change their children, as replay.sh has found them. */
   cascades: 'job/replay/cascades',
   /** The server's log of a replay with `missingRows`, and a marker file if that log is incomplete. */

@@ -49,7 +49,7 @@ export async function writeSafeLog(
     return {
       selection,
       hasMissingRows: true,
-      warning: ` Rows are missing: transaction ${describeUnsafeTransaction(lacking)}. Changes that need a missing row are left out.`,
+      warning: ` Rows are missing: transaction ${describeUnsafeTransaction(lacking)}. Changes that need a missing row are passed over.`,
     };
   if (!settings.verify) throw notInLog(plan.cutoff, plan.backup, lacking);
   say(`transaction ${describeUnsafeTransaction(lacking)}: the binary log is verified up to there`);

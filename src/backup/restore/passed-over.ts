@@ -46,8 +46,8 @@ export async function readPassedOver(
   }
   const rest = existsSync(join(volume, SHARED.warningsCut))
     ? ' There were too many warnings to record them all, so other tables may differ too.'
-    : '';
-  if (!first) return { tables: [], sentences: rest || ' No change had to be passed over.' };
+    : ' In any table, an insert may have replaced a row with the same unique key, which MySQL does not report.';
+  if (!first) return { tables: [], sentences: rest };
   const found = [...tables.values()];
   for (const table of found) say(`row changes passed over in ${shownTable(table)}: ${table.rows}`);
   say(`these transactions were not applied in full: ${formatGtidSet(transactions.set)}`);

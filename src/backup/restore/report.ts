@@ -49,9 +49,10 @@ async function describeLeftOut({ volume, say }: ReportContext): Promise<string> 
   const cascades = parseCascades(await readShared(volume, SHARED.cascades));
   const reached = reachedTables([...skippedTables, ...(passed?.tables ?? [])], cascades);
   for (const table of reached) say(`${shownTable(table)} may differ`);
+  // The tables come first, because the end of a long Event is cut off.
   return (
-    (skipped && ` Left out ${skipped}.`) +
+    (reached.length > 0 ? ` These tables may differ: ${listTablesBriefly(reached)}.` : '') +
     (passed?.sentences ?? '') +
-    (reached.length > 0 ? ` These tables may differ: ${listTablesBriefly(reached)}.` : '')
+    (skipped && ` Left out ${skipped}.`)
   );
 }

@@ -1,7 +1,8 @@
 /**
- * Makes a parallel replay finish each transaction that has a statement before it starts a later one. MySQL
- * 8.4 derives the dependencies of CREATE TABLE … SELECT from its rows alone, so a worker can write to the
- * table before it exists. That stops the replay, and the rollback of the creation can crash the server.
+ * Makes a parallel replay finish each transaction with DDL or a statement-format event before it starts a
+ * later one. MySQL 8.4 derives the dependencies of CREATE TABLE … SELECT from its rows alone, so a worker can
+ * write to the table before it exists. That stops the replay, and the rollback of the creation can crash the
+ * server.
  */
 import { open } from 'node:fs/promises';
 import { crc32 } from 'node:zlib';

@@ -20,6 +20,11 @@ export type Candidates = Map<string, Candidate & { readonly path: string }>;
 type Channel = 'restore' | 'rewritten';
 
 const FAILED_TRANSACTION = /failed executing transaction '([\w:-]+)'/;
+/**
+ * How often in a row a failure without a GTID is repeated. When a new file follows the failed transaction,
+ * the coordinator can replace the worker's error by one that names none.
+ */
+const MAX_UNNAMED_FAILURES = 5;
 
 export class Applier {
   readonly #db: UndoSession;
@@ -39,19 +44,26 @@ export class Applier {
   /** Applies the next transactions of the log, up to the GTID `before` or the end. Throws CannotUndo. */
   async apply(gtids: GtidSet, before: string | undefined): Promise<void> {
     const until = before ? `UNTIL SQL_BEFORE_GTIDS = ${quoteText(before)}` : '';
-    // Each round but one applies a candidate, and none is applied twice.
-    for (;;) {
+    // Apart from the few retries, each round applies a candidate, and none is applied twice.
+    for (let unnamed = 0; ; ) {
       if (!this.#isOpen) await this.#open('restore', this.#files);
       this.#isOpen = true;
       if (await this.#run('restore', formatGtidSet(gtids), until)) return;
       const status = await this.#db.run("SHOW REPLICA STATUS FOR CHANNEL 'restore'");
       const failed = FAILED_TRANSACTION.exec(status.flat().join('\n'))?.[1];
       await this.#close();
-      if (!this.#isSerial) await this.#useOneWorker();
-      else if (!failed) throw new CannotUndo(`the binary log cannot be replayed in ${formatGtidSet(gtids)}`);
-      else if (!(await this.#applyRewritten(failed)))
-        throw new CannotUndo((await describeStop(this.#folder, failed)).what);
+      unnamed = failed ? 0 : unnamed + 1;
+      if (unnamed > MAX_UNNAMED_FAILURES)
+        throw new CannotUndo(`the binary log cannot be replayed in ${formatGtidSet(gtids)}`);
+      await this.#getPast(failed);
     }
+  }
+
+  /** Prepares the next attempt after a failure. Throws CannotUndo if none can succeed. */
+  async #getPast(failed: string | undefined): Promise<void> {
+    if (!this.#isSerial) await this.#useOneWorker();
+    else if (failed && !(await this.#applyRewritten(failed)))
+      throw new CannotUndo((await describeStop(this.#folder, failed)).what);
   }
 
   async #useOneWorker(): Promise<void> {

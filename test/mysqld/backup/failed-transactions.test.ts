@@ -121,7 +121,7 @@ class Source {
   /** Asserts that a restore fails at this transaction, and resolves with the message. */
   async assertStop(gtid: string, request: Requested, volume?: Pod): Promise<string> {
     const { message, pod } = await this.restore(request, volume);
-    assert.ok(message.startsWith(`transaction ${gtid}, of 20`), `${message}\n${pod.log}`);
+    assert.ok(message.startsWith(`transaction ${gtid}, committed at 20`), `${message}\n${pod.log}`);
     if (!volume) await this.machine.remove([pod]);
     return message;
   }
@@ -177,7 +177,7 @@ describe("a log with InnoDB's own foreign keys", { skip }, () => {
       /cannot be applied to lacking\.p, lacking\.c\. .*may differ: lacking\.p, lacking\.c, lacking\.g\./,
     );
     await assert.rejects(volume.finish('adopt.sh', { ADOPT: 'finish' }), /the log cannot be replayed/);
-    await assert.rejects(source.verify(), new RegExp(`${gtid}, of 20.* lacking.c: take a backup`));
+    await assert.rejects(source.verify(), new RegExp(`${gtid}, committed at 20.* lacking.c: take a backup`));
 
     const stopped = await source.restore({ beforeGtid: advised('beforeGtid', message) });
     assert.deepEqual(stopped.rows, earlier);
@@ -185,7 +185,7 @@ describe("a log with InnoDB's own foreign keys", { skip }, () => {
     const without = await source.restore({ skipGtids: advised('skipGtids', message) }, volume);
     assert.deepEqual(without.rows, { ...earlier, 'later.p': (await rowsOn(source.pod))['later.p'] });
     assert.ok(
-      without.message.endsWith(`Left out ${gtid}. These tables may differ: lacking.p, lacking.c, lacking.g.`),
+      without.message.endsWith(`These tables may differ: lacking.p, lacking.c, lacking.g. Left out ${gtid}.`),
       without.message,
     );
     skipped.push(gtid);
@@ -205,7 +205,7 @@ describe("a log with InnoDB's own foreign keys", { skip }, () => {
     const { rows, message: report } = await source.restore({ ...request(), allowMissingRows: true });
     assert.deepEqual(rows?.['passed.p'], (await rowsOn(source.pod))['passed.p']);
     assert.ok(report.includes(`Passed over changes to passed.c in transaction ${needing}.`), report);
-    assert.match(report, /may differ: .*passed\.g/);
+    assert.match(report, /may differ: .*passed\.g.*an insert may have replaced a row/);
     skipped.splice(0, skipped.length, advised('skipGtids', message));
   });
 

@@ -23,7 +23,11 @@ FROM information_schema.REFERENTIAL_CONSTRAINTS WHERE DELETE_RULE IN ('CASCADE',
 begin_report() {
   mkdir -p "$REPLAY"
   ! leaves_changes_out || record_cascades
-  [ ! -e "$JOB/missing-rows" ] || wait=0.5 # Poll faster, so that limit_warnings acts in time.
+  if [ -e "$JOB/missing-rows" ]; then
+    wait=0.5 # Poll faster, so that limit_warnings acts in time.
+    # Only the warnings of a worker name their transaction, and before 8.0.27 there is no worker by default.
+    own "SET GLOBAL $(workers_variable) = GREATEST(@@$(workers_variable), 1)"
+  fi
   [ ! -e "$REPLAY/skipped" ] ||
     own "SET GLOBAL super_read_only = OFF; SET GLOBAL gtid_purged = $(quoted "+$(<"$REPLAY/skipped")"); SET GLOBAL super_read_only = ON"
 }
@@ -52,6 +56,15 @@ use_all_workers() {
   [ "$answer" != "$serial_from" ] || return
   own "$(end_replay); SET GLOBAL $(workers_variable) = $workers"
   workers=''
+  # A transaction may have failed just before the stop, and the saved position may lie beyond it.
+  look
+  [ "$source_position" != 4 ] || rewind
+}
+# True if the applier should run into its error again, which it does up to five times in a row. When a new
+# file follows the failed transaction, the coordinator can replace the worker's error by one without a GTID.
+is_error_overwritten() {
+  [ "$error_number" = 1105 ] && [ -z "$failed" ] || { overwrites=0; return 1; }
+  ((++overwrites <= 5))
 }
 
 # Sets `entry` to the failed transaction's line in the index of rewritten transactions, or fails. The index is
@@ -89,6 +102,11 @@ await_rewritten() {
 # the Job's next step then fails with a message that has the transaction's time and tables.
 stop_replay() {
   local failure=('the log cannot be replayed' "channel 'restore'")
+  # Leaving a transaction out is no remedy for a lack of room or for a lock.
+  case $error_number in
+    3 | 1021 | 1114) broken 'the log cannot be replayed, probably for lack of room: set a larger storage size' "${failure[1]}" ;;
+    1205) failed='' ;;
+  esac
   [ -n "$failed" ] || broken "${failure[@]}"
   record_cascades
   : >"$REPLAY/stop-cause"

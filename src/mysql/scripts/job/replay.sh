@@ -109,7 +109,7 @@ look() {
 # literal.
 replay() {
   local running reached files sizes=() total=0 size was_busy=yes error_number source_position ignored='' statements='' wait=$LOOK told=$SECONDS
-  local stuck_at='' tries=0 engines="= 'MEMORY'" failed='' workers='' serial_from='' entry=()
+  local stuck_at='' tries=0 engines="= 'MEMORY'" failed='' workers='' serial_from='' entry=() overwrites=0
   rm -f "$REPLAY/stopped-at"
   has_log || return 0
   begin_report
@@ -127,6 +127,7 @@ replay() {
       if [ "$error_number" = 0 ] && [ -n "$statements" ]; then ignored=''
       else
         if [ -z "$workers" ]; then use_one_worker
+        elif is_error_overwritten; then say 'trying again to learn which transaction has failed'
         elif apply_rewritten; then say "applied $failed with its deletes rewritten"
         elif [ -e "$JOB/statements" ] && leave_out; then say "trying again without the rows of tables with ENGINE $engines"
         else stop_replay; fi

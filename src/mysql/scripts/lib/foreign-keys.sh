@@ -18,8 +18,8 @@ new_data_key_statements() {
 # Prints the init_file statements that mark data from a version that has only InnoDB's own keys.
 upgrade_key_statements() {
   can_choose_foreign_keys || return 0
-  # A server that asks for a restart (exit code 16) has run its init_file. If it lacks the marker now, it has
-  # taken the group's kind of keys.
+  # A server that asks for a restart (exit code 16) has run its init_file. If it lacks the marker now, the
+  # reconciler has dropped that for a join (src/mysql/client/adopt-foreign-keys.ts).
   if [[ -e $DATA/$KEYS_FILE || ${code:-} = 16 ]]; then rm -f "$DATA/$KEYS_DUE"; return; fi
   if ! MYSQLD_VERSION=$(data_version) can_choose_foreign_keys; then : >"$DATA/$KEYS_DUE" && sync "$DATA"; fi
   [ ! -e "$DATA/$KEYS_DUE" ] ||
