@@ -26,7 +26,7 @@ begin_report() {
   if [ -e "$JOB/missing-rows" ]; then
     wait=0.5 # Poll faster, so that limit_warnings acts in time.
     # Only the warnings of a worker name their transaction, and before 8.0.27 there is no worker by default.
-    own "SET GLOBAL $(workers_variable) = GREATEST(@@$(workers_variable), 1)"
+    own "SET GLOBAL $(workers_variable) = CAST(GREATEST(@@$(workers_variable), 1) AS UNSIGNED)"
   fi
   [ ! -e "$REPLAY/skipped" ] ||
     own "SET GLOBAL super_read_only = OFF; SET GLOBAL gtid_purged = $(quoted "+$(<"$REPLAY/skipped")"); SET GLOBAL super_read_only = ON"
