@@ -185,6 +185,12 @@ function withoutElection(mysql: JsonObject, { primary }: Context): JsonObject {
       ...('lastPrimary' in status ? { lastPrimary: 'some member' } : {}),
       ...('bootstrap' in status ? { bootstrap: 'recorded' } : {}),
       ...('backup' in status ? { backup: presence(status.backup) } : {}),
+      // Of each divergence, compare only the cause and the outcome. Its times and members depend on the run.
+      ...('rowComparison' in status && {
+        rowComparison: objectsAt(status, 'rowComparison', 'divergences').map(
+          ({ causes, repairedAt, repeats }) => JSON.stringify([causes, repairedAt !== undefined, repeats]),
+        ),
+      }),
       // Turn status.routing into a string, so that `mask` does not replace the member name in its message
       // with `<primary>`. The message names that member whether or not it is the primary.
       ...('routing' in status ? { routing: JSON.stringify(status.routing) } : {}),
