@@ -455,7 +455,7 @@ spec:
                       format: int32
                       minimum: 0
                       maximum: 100
-                      description: 'The share of the time in which one session on each member reads for the comparison. 0 turns it off. Default: 3.'
+                      description: 'The share of the time in which one session on each member reads for the comparison. 0 turns it off. Default: 5.'
                     acceptedTables:
                       type: array
                       maxItems: 100

@@ -434,7 +434,7 @@ applierGracePeriodSeconds?: number
  */
 rowComparison?: {
 /**
- * The share of the time in which one session on each member reads for the comparison. 0 turns it off. Default: 3.
+ * The share of the time in which one session on each member reads for the comparison. 0 turns it off. Default: 5.
  */
 timePercent?: number
 /**

@@ -4,7 +4,7 @@ import { json } from './agent-value-codecs.ts';
 
 /** The ConfigMap key with spec.rowComparison. It is absent while that field is unset. */
 export const ROW_COMPARISON_KEY = 'row-comparison';
-export const DEFAULT_TIME_PERCENT = 3;
+export const DEFAULT_TIME_PERCENT = 5;
 
 export interface RowComparisonSettings {
   readonly timePercent?: number;

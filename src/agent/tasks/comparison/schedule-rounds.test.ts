@@ -151,7 +151,7 @@ for (const timePercent of [undefined, 20])
       settings: timePercent && { timePercent },
     });
     await group.after(120);
-    assert.equal(Math.round((await group.after(300)).length / 30), timePercent ?? 3);
+    assert.equal(Math.round((await group.after(300)).length / 30), timePercent ?? 5);
   });
 
 test('a huge table delays neither a written table nor an altered one, and holds back the time up to which all are equal', async () => {
