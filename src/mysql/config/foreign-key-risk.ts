@@ -1,4 +1,4 @@
-/** Words the risk that a Mysql runs with its kind of foreign keys, for its status and for the plugin. */
+/** Describes the risk of a Mysql's innodb_native_foreign_keys setting, for its status and for the plugin. */
 import type { MysqlStatus } from '../../api/mysql.ts';
 import {
   configuredNativeKeys,

@@ -53,7 +53,7 @@ export class LoggedCascades {
   }
 
   #rememberUpdate(fates: Map<string, Fate>, { before = [], after = [] }: RowChange): void {
-    // With partial images the table has a key, by which the server finds the changed row anyway.
+    // A partial row image means that the table has a primary key, by which the server finds the row anyway.
     if (before.includes(undefined) || after.includes(undefined)) return;
     const image = after.map((value) => value && Buffer.from(value));
     this.#remember(fates, keyOf(before), { is: 'changed', image });

@@ -4,7 +4,7 @@ import { damaged, EventSplitter } from '../binlog/event-splitter.ts';
 import { WholeEvents } from '../binlog/whole-events.ts';
 import type { Candidate } from './find-candidates.ts';
 
-/** The events of this many bytes are held at once. A compressed byte can stand for thousands. */
+/** The size of one read. It is small, because a compressed transaction can expand a thousandfold. */
 const SLICE_BYTES = 4096;
 
 /**

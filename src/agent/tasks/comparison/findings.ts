@@ -16,7 +16,7 @@ export type Secondary = Pick<SecondaryFindings, 'uuid' | 'clonedAt'>;
 
 interface Known extends Secondary {
   equalUntil: number | undefined;
-  /** The differing tables by their keys. `after` is the time up to which one was equal, if it ever was. */
+  /** The differing tables by quoted name. `after` is the last time a table was equal, if it ever was. */
   readonly differences: Map<string, DifferingTable & { readonly after: number | undefined }>;
 }
 

@@ -1,7 +1,7 @@
 /** Limits the comparison to a share of the time. All durations are in milliseconds. */
 import type { Clock } from '../task-types.ts';
 
-/** The period whose unused share may be spent at once, so that a small write is compared without a pause. */
+/** Unused reading time accumulates for this long, so that a small table can be compared without a pause. */
 const SAVING_PERIOD_MS = 60_000;
 /** Shorter pauses add up until they reach this length. */
 const MIN_PAUSE_MS = 50;

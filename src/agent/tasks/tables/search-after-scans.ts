@@ -1,4 +1,4 @@
-/** Repeats a search of the table definitions in the background after each scan, which follows some DDL. */
+/** Runs a background query again whenever the agent has rescanned the table definitions after DDL. */
 import { Background } from '../background-runner.ts';
 import type { Context, Task } from '../task-types.ts';
 import type { TableFindings } from './scan-findings.ts';
