@@ -26,6 +26,10 @@ export interface Change {
   readonly renamedTo?: { readonly database: string; readonly table: string };
   /** The columns to which an ALTER TABLE gives another name. */
   readonly renamedColumns?: readonly { readonly from: string; readonly to: string }[];
+  /** The number of logged rows. Cascades within InnoDB are not logged. */
+  readonly rows?: number;
+  /** The columns that an update has changed in any row. A column of unknown name is `@` and its position. */
+  readonly columns?: readonly string[];
 }
 
 export interface HistoryEntry {
@@ -34,7 +38,11 @@ export interface HistoryEntry {
   readonly time: string;
   /** The transaction's size in the binary log. */
   readonly bytes: number;
+  /** The CONNECTION_ID() of the session that has written the transaction, on the primary of that time. */
+  readonly session?: number;
   readonly changes: readonly Change[];
+  /** True if `kubectl mysql undo` has committed the transaction. */
+  readonly isUndo?: boolean;
   /**
    * True if `beforeGtid` may fail or stop at another transaction with this GTID, because the archive began
    * anew after a restore, a loss or a gap. Restore to a `targetTime` just before `time` instead.
@@ -53,7 +61,7 @@ export interface HistoryEntry {
  */
 export const MAX_LIMIT = 10_000;
 
-/** Selects transactions. One and the same change must match `database`, `tables` and `kinds`. */
+/** Selects transactions. One and the same change must match `database`, `tables`, `kinds` and `columns`. */
 export interface HistoryQuery {
   /** `since` and `until` are inclusive, in RFC 3339. */
   readonly since?: string;
@@ -61,6 +69,9 @@ export interface HistoryQuery {
   readonly database?: string;
   readonly tables?: readonly string[];
   readonly kinds?: readonly ChangeKind[];
+  /** Selects the updates that have changed any of these columns. */
+  readonly columns?: readonly string[];
+  readonly sessions?: readonly number[];
   readonly minBytes?: number;
   /** The maximum number of transactions to return. The newest ones are kept. */
   readonly limit: number;

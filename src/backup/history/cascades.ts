@@ -17,7 +17,8 @@ const CASCADING_KINDS: readonly ChangeKind[] = ['delete', 'update'];
 const MAX_NAMED_PARENTS = 20;
 
 /** True if the query selects tables, and a kind of change that a foreign key can make. */
-export const mayMissCascades = ({ database, tables, kinds }: Query): boolean =>
+export const mayMissCascades = ({ database, tables, kinds, columns }: Query): boolean =>
+  !columns?.length &&
   (database !== undefined || Boolean(tables?.length)) &&
   (!kinds?.length || kinds.some((kind) => CASCADING_KINDS.includes(kind)));
 

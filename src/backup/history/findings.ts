@@ -1,7 +1,8 @@
 /** Scans parts of the binary log, newest part first, and keeps the matching transactions up to the limit. */
 import { GtidSetBuilder } from '../../mysql/binlog/gtid-set-builder.ts';
 import { summarizeTransactions, type TransactionSummary } from '../../mysql/binlog/summarize-transactions.ts';
-import { contains, type GtidSet, has } from '../../mysql/gtid.ts';
+import { contains, type GtidSet, has, isEmpty } from '../../mysql/gtid.ts';
+import type { RowCounter } from './count-rows.ts';
 import type { LogPart } from './log-part.ts';
 import { matches, type Query } from './query.ts';
 
@@ -15,14 +16,19 @@ export interface Finding extends TransactionSummary {
 const identityOf = ({ source, number, committedAt }: TransactionSummary): string =>
   `${source}:${number} ${committedAt}`;
 
+/** The size up to which a part is kept in memory, so that a further pass need not download it again. */
+const MAX_CACHED_BYTES = 4 * 2 ** 20;
+
 export class Findings {
   readonly #query: Query;
+  readonly #rows: RowCounter;
   readonly #found = new Map<string, Finding>();
   /** The number of bytes that were scanned. */
   bytes = 0;
 
-  constructor(query: Query) {
+  constructor(query: Query, rows: RowCounter) {
     this.#query = query;
+    this.#rows = rows;
   }
 
   get count(): number {
@@ -39,28 +45,54 @@ export class Findings {
    * keeps nothing if the part is damaged or incomplete, which may show only at its end.
    */
   async scan(part: LogPart, wanted: GtidSet, present?: GtidSet): Promise<number | undefined> {
-    const { since, until, limit, gtids } = this.#query;
+    const { limit, gtids, columns, onRead } = this.#query;
     const room = limit - this.count;
-    const seen = new GtidSetBuilder();
-    const newest: TransactionSummary[] = [];
-    await summarizeTransactions(
-      this.#counted(part.read()),
-      (one) => {
-        if (!(gtids || matches(this.#query, one)) || (present && this.#found.has(identityOf(one)))) return;
-        if (newest.push(one) === 2 * room) newest.splice(0, room);
-      },
-      ({ source, number, committedAt }) => {
-        seen.add(source, number);
-        if (gtids && !has(gtids, source, number)) return false;
-        return since <= committedAt && committedAt <= until && has(wanted, source, number);
-      },
-    );
-    if (!contains(seen.set, wanted)) throw new Error('some of its transactions are missing');
-    for (const one of newest.slice(-room).reverse()) {
+    const read = this.#readerOf(part);
+    const isFound = (one: TransactionSummary): boolean =>
+      (gtids ? has(gtids, one.source, one.number) : matches(this.#query, one)) &&
+      !(present && this.#found.has(identityOf(one)));
+    const matching = new GtidSetBuilder();
+    let newest = await this.#newest(read, wanted, room, (one) => {
+      if (!present) onRead?.(one, part);
+      if (!present) this.#rows.see(one);
+      if (!isFound(one)) return false;
+      if (columns?.length) matching.add(one.source, one.number);
+      return true;
+    });
+    // Rows are decoded in passes of their own, because most searches need that for only a few transactions.
+    if (columns?.length && newest.length > 0) {
+      const changing = await this.#rows.findChangesOfColumns(read, matching.set);
+      newest = isEmpty(changing) ? [] : await this.#newest(read, changing, room, () => true);
+    }
+    for (const one of (gtids ? newest : await this.#rows.withCounts(read, newest)).toReversed()) {
       const isAbandoned = present !== undefined && !has(present, one.source, one.number);
       this.#found.set(identityOf(one), { ...one, isOfOlderChain: present !== undefined, isAbandoned });
     }
     return newest.at(-room)?.committedAt;
+  }
+
+  /** Returns, in log order, the last `room` transactions of the period that are `wanted` and pass a test. */
+  async #newest(
+    read: LogPart['read'],
+    wanted: GtidSet,
+    room: number,
+    passes: (one: TransactionSummary) => boolean,
+  ): Promise<TransactionSummary[]> {
+    const { since, until } = this.#query;
+    const seen = new GtidSetBuilder();
+    const newest: TransactionSummary[] = [];
+    await summarizeTransactions(
+      read(wanted),
+      (one) => {
+        if (passes(one) && newest.push(one) === 2 * room) newest.splice(0, room);
+      },
+      ({ source, number, committedAt }) => {
+        seen.add(source, number);
+        return since <= committedAt && committedAt <= until && has(wanted, source, number);
+      },
+    );
+    if (!contains(seen.set, wanted)) throw new Error('some of its transactions are missing');
+    return newest.slice(-room);
   }
 
   /**
@@ -79,10 +111,21 @@ export class Findings {
     return [...merged, ...abandoned];
   }
 
-  async *#counted(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-    for await (const chunk of chunks) {
-      this.bytes += chunk.length;
-      yield chunk;
-    }
+  /** Returns a reader for several passes over a part. Each pass must ask for all that later ones need. */
+  #readerOf(part: LogPart): LogPart['read'] {
+    const findings = this;
+    let cached: Uint8Array[] | undefined;
+    return async function* (only) {
+      if (cached) return yield* cached;
+      const chunks: Uint8Array[] = [];
+      let bytes = 0;
+      for await (const chunk of part.read(only)) {
+        findings.bytes += chunk.length;
+        bytes += chunk.length;
+        if (bytes <= MAX_CACHED_BYTES) chunks.push(Buffer.from(chunk));
+        yield chunk;
+      }
+      if (bytes <= MAX_CACHED_BYTES) cached = chunks;
+    };
   }
 }

@@ -19,6 +19,9 @@ export interface LogPart {
   readonly last: number;
   /** When the file was created or the upload began. The transactions in `before` were committed by then. */
   readonly begun: number;
-  /** Streams the part as a binlog file, which may also have later transactions. */
-  readonly read: () => AsyncIterable<Uint8Array>;
+  /**
+   * Streams the part as a binlog file, which may also have later transactions. If `only` is given, the file
+   * has at least the transactions of that set, and a member does not send the others.
+   */
+  readonly read: (only?: GtidSet) => AsyncIterable<Uint8Array>;
 }

@@ -59,9 +59,10 @@ export async function openMemberLog(target: Target, now: number, signal: AbortSi
       const added = subtract(after, before);
       after = intersection(after, before);
       if (isEmpty(intersection(added, wanted))) continue;
-      const dump = () => new BinlogDump(target, before, Number(file.File_size), signal);
-      const start = await startOf(dump());
-      yield { source: target.name, before, added, ...start, last, read: () => dump().chunks() };
+      const dump = (skipped: GtidSet) => new BinlogDump(target, skipped, Number(file.File_size), signal);
+      const start = await startOf(dump(before));
+      const read = (only = added) => dump(union(before, subtract(added, only))).chunks();
+      yield { source: target.name, before, added, ...start, last, read };
       last = start.begun;
     }
   }

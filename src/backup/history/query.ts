@@ -10,9 +10,11 @@ import {
 import { OWNERS_SCHEMA } from '../../api/operator-account-names.ts';
 import { microsOf } from '../../api/timestamp.ts';
 import { Permanent } from '../../errors.ts';
+import type { TransactionSummary } from '../../mysql/binlog/summarize-transactions.ts';
 import type { GtidSet } from '../../mysql/gtid.ts';
 import { isRecord } from '../../util/is-record.ts';
 import { type Check, isLength, isNonEmptyText } from '../repository/validate-json-document.ts';
+import type { LogPart } from './log-part.ts';
 
 /** A query whose times are in microseconds since 1970. An open end is infinite. */
 export type Query = Omit<HistoryQuery, 'since' | 'until'> & {
@@ -20,6 +22,13 @@ export type Query = Omit<HistoryQuery, 'since' | 'until'> & {
   readonly until: number;
   /** If set, exactly these transactions match, whatever they have changed. */
   readonly gtids?: GtidSet;
+  /** The transactions that an earlier search has read, and that this one leaves out. */
+  readonly searched?: GtidSet;
+  /**
+   * Receives each transaction of the present data that the search reads, whether it matches or not. The parts
+   * come newest first, and the transactions of one part in log order. A part that fails may come again.
+   */
+  readonly onRead?: (one: TransactionSummary, part: LogPart) => void;
   /** The `rowChangeKey` of each change that matches too, because it can cascade into the selected tables. */
   readonly cascading?: ReadonlySet<string>;
 };
@@ -48,6 +57,8 @@ const FIELDS: Readonly<Record<keyof HistoryQuery, readonly [Check, string]>> = {
     listOf((value) => CHANGE_KINDS.some((kind) => kind === value)),
     `a list of ${CHANGE_KINDS.join(', ')}`,
   ],
+  columns: [listOf(isNonEmptyText), 'a list of names'],
+  sessions: [listOf(isLength), 'a list of whole numbers'],
   minBytes: [isLength, 'a whole number'],
   limit: [
     (value) => isLength(value) && Number(value) >= 1 && Number(value) <= MAX_LIMIT,
@@ -87,10 +98,18 @@ function assertQuery(query: unknown): asserts query is HistoryQuery {
   }
 }
 
-/** True if a transaction passes all filters but the period. In doubt it passes, as it may be the mistake. */
-export const matches = (query: Query, { bytes, changes }: Pick<HistoryEntry, 'bytes' | 'changes'>): boolean =>
-  bytes >= (query.minBytes ?? 0) &&
-  changes.some((change) => isSelected(query, change) || query.cascading?.has(rowChangeKey(change)));
+/**
+ * True if a transaction passes all filters but the period and the columns. In doubt it passes, as it may be
+ * the mistake.
+ */
+export function matches(query: Query, { bytes, changes, session }: Summary): boolean {
+  const { minBytes = 0, sessions, columns, cascading } = query;
+  if (bytes < minBytes || (sessions?.length && !sessions.some((one) => one === session))) return false;
+  if (columns?.length) return changes.some((change) => change.kind === 'update' && isSelected(query, change));
+  return changes.some((change) => isSelected(query, change) || cascading?.has(rowChangeKey(change)));
+}
+
+type Summary = Pick<HistoryEntry, 'bytes' | 'changes'> & { readonly session?: number | undefined };
 
 /** True if a change passes the filters by kind, database and table. */
 export const isSelected = (query: Query, change: Change): boolean =>

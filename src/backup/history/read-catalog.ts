@@ -6,7 +6,7 @@ import type { MemberLog } from './member-files.ts';
 import { isSameName, type Query, rowChangeKey } from './query.ts';
 
 /** The members in the order in which they are asked. */
-type Members = readonly Pick<MemberLog, 'rows'>[];
+export type Members = readonly Pick<MemberLog, 'rows'>[];
 
 const CASCADES_QUERY = `SELECT CONSTRAINT_SCHEMA AS childSchema, TABLE_NAME AS child,
     UNIQUE_CONSTRAINT_SCHEMA AS parentSchema, REFERENCED_TABLE_NAME AS parent,
@@ -88,7 +88,7 @@ export async function notesOnUnknownNames(
 const isAmong = (column: string, names: readonly string[]): string =>
   `CONVERT(${column} USING utf8mb4) COLLATE utf8mb4_general_ci IN (${names.map((name) => quoteText(name)).join(', ')})`;
 
-async function firstAnswer(members: Members, sql: string): ReturnType<MemberLog['rows']> {
+export async function firstAnswer(members: Members, sql: string): ReturnType<MemberLog['rows']> {
   let failure: unknown = new Error('no member was read');
   for (const { rows } of members) {
     try {

@@ -3,11 +3,14 @@ import type { History, HistoryEntry } from '../../api/history.ts';
 import { microsOf, microTimestamp, timestamp } from '../../api/timestamp.ts';
 import { Permanent } from '../../errors.ts';
 import { descendsFrom } from '../../mysql/group/timeline-marker-gtids.ts';
+import { isUndoUuid } from '../../mysql/group/undo-gtids.ts';
 import { contains, EMPTY, type GtidSet, has, intersection, isEmpty, subtract } from '../../mysql/gtid.ts';
 import { messageOf } from '../../util/error-message.ts';
 import { gtidsAfterSegment, type Segment } from '../repository/index-of-one-segment.ts';
 import { StoreError } from '../store/store.ts';
 import { chainOf, MissingKey } from './archive.ts';
+import { ColumnNames } from './column-names.ts';
+import { RowCounter } from './count-rows.ts';
 import { Coverage } from './coverage.ts';
 import type { MemberLogs } from './find-members.ts';
 import { type Finding, Findings } from './findings.ts';
@@ -58,16 +61,23 @@ export class Search {
   #failure: string | undefined;
 
   constructor(query: Query, sources: Sources) {
-    const { members, bucket, now } = sources;
+    const { members, bucket, now, note } = sources;
     this.#query = query;
     this.#sources = sources;
     this.#all = members?.known ?? (bucket ? gtidsAfterSegment(bucket.newest) : EMPTY);
     this.#present = this.#all;
     this.#ownChain = bucket && !members?.isForked ? chainOf(bucket.newest) : undefined;
     this.#chain = this.#ownChain;
-    this.#findings = new Findings(query);
+    this.#findings = new Findings(
+      query,
+      new RowCounter(query, new ColumnNames(members?.logs ?? [], query.until === OPEN, note), note),
+    );
     const archived = microsOf(bucket?.newest.last ?? '') ?? -OPEN;
-    this.#coverage = new Coverage(query, this.#all, members ? now : archived);
+    this.#coverage = new Coverage(
+      query,
+      subtract(this.#all, query.searched ?? EMPTY),
+      members ? now : archived,
+    );
     if (!members?.isCurrent)
       this.#coverage.addGap({ from: archived, to: OPEN, why: members ? WHY.noPrimary : WHY.unarchived });
   }
@@ -99,7 +109,7 @@ export class Search {
   async #searchMember({ name, executed, purged, files }: MemberLog): Promise<boolean> {
     const { since, until } = this.#query;
     const wanted = intersection(subtract(executed, purged), this.#coverage.unread);
-    if (isEmpty(wanted)) return false;
+    if (isEmpty(wanted)) return isEmpty(this.#coverage.unread);
     try {
       for await (const part of files(wanted)) {
         // What the member has not applied may have been committed at any time since the file's first commit.
@@ -108,6 +118,7 @@ export class Search {
         if (isLater) this.#sources.note(WHY.skipped);
         await this.#visit(part, !isLater);
         if (this.#findings.isFull || part.begun < since - CLOCK_SKEW_MICROS) return true;
+        if (isEmpty(this.#coverage.unread)) return true;
       }
     } catch (error) {
       // A purge during the search is routine, and MySQL's message would advise rebuilding a replica.
@@ -227,6 +238,7 @@ export class Search {
     number,
     committedAt,
     bytes,
+    session,
     changes,
     isOfOlderChain,
     isAbandoned,
@@ -237,7 +249,9 @@ export class Search {
       gtid: `${source}:${number}`,
       time: microTimestamp(committedAt),
       bytes,
+      ...(session !== undefined && { session }),
       changes,
+      ...(isUndoUuid(source) && { isUndo: true }),
       ...((ambiguous === 'all' || has(ambiguous, source, number)) && { isAmbiguous: true }),
       ...(isAbandoned && { isAbandoned }),
     };

@@ -3,7 +3,7 @@ import type { Change, ChangeKind } from '../../api/history.ts';
 import { describeStatement } from './describe-statement.ts';
 import { HEADER, hasBytesAt, STATEMENT_EVENTS, TYPE_AT } from './event-format.ts';
 import type { EventReader } from './event-splitter.ts';
-import { rawStatementIn, statementAt } from './query-event.ts';
+import { rawStatementIn, sessionIn, statementAt } from './query-event.ts';
 
 const EVENT = { xid: 16, tableMap: 19, xaPrepare: 38 } as const;
 
@@ -41,10 +41,21 @@ interface MappedTable {
   readonly keys: Partial<Record<ChangeKind, string>>;
 }
 
+export interface Collected {
+  /** Empty for a view change or an empty transaction. See docs/reference/history-changes.md. */
+  readonly changes: readonly Change[];
+  /** The ID of the connection that has written the transaction. */
+  readonly session: number | undefined;
+  /** The query event of an ALTER TABLE. It holds statement text, so no output may include it. */
+  readonly alterEvent: Buffer | undefined;
+}
+
 export class ChangeCollector implements EventReader {
   /** The tables by their IDs. They outlast a transaction, so that their names are decoded only once. */
   readonly #tables = new Map<number, MappedTable>();
   #changes = new Map<string, Change>();
+  #session: number | undefined;
+  #alterEvent: Buffer | undefined;
   #isOpen = true;
 
   /** True if the last event cannot be the end of a transaction. */
@@ -53,12 +64,15 @@ export class ChangeCollector implements EventReader {
   }
 
   /** Returns the distinct changes in the order of their first events, and begins the next transaction. */
-  take(): Change[] {
+  take(): Collected {
     const changes = [...this.#changes.values()];
+    const collected = { changes, session: this.#session, alterEvent: this.#alterEvent };
     if (this.#tables.size > MAX_CACHED_TABLES) this.#tables.clear();
     this.#changes = new Map();
+    this.#session = undefined;
+    this.#alterEvent = undefined;
     this.#isOpen = true;
-    return changes;
+    return collected;
   }
 
   bytesNeeded(type: number): number {
@@ -113,12 +127,15 @@ export class ChangeCollector implements EventReader {
 
   #onStatement(head: Buffer, isWhole: boolean): void {
     const at = statementAt(head);
+    this.#session ??= sessionIn(head);
     // Nearly all query events are a BEGIN, so skip parsing for those.
     this.#isOpen = head.length === at + BEGIN.length && hasBytesAt(head, at, BEGIN);
     if (this.#isOpen) return;
     const statement = rawStatementIn(head.subarray(0, MAX_STATEMENT_BYTES));
     const isTruncated = !isWhole || head.length > MAX_STATEMENT_BYTES;
-    for (const change of describeStatement(statement, isTruncated)) this.#add(change);
+    const changes = describeStatement(statement, isTruncated);
+    for (const change of changes) this.#add(change);
+    if (changes[0]?.verb === 'ALTER TABLE' && !isTruncated) this.#alterEvent = Buffer.from(head);
   }
 
   /** XA COMMIT … ONE PHASE is logged as this event too, with a flag, and is an ordinary commit. */

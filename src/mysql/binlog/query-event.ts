@@ -19,6 +19,7 @@ export interface Query {
   readonly backslashEscapes: boolean;
 }
 
+const THREAD_ID_AT = HEADER;
 const DATABASE_LENGTH_AT = HEADER + 8;
 const VARIABLES_LENGTH_AT = HEADER + 11;
 const VARIABLES_AT = HEADER + 13;
@@ -31,6 +32,7 @@ const CODE = {
   catalog: 6,
   invoker: 11,
   databases: 12,
+  microseconds: 13,
   ddlXid: 17,
 } as const;
 /** The sizes in bytes of the fixed-length status variables that can precede `ddlXid`, by their type code. */
@@ -107,6 +109,28 @@ export function rawStatementIn(event: Buffer): RawStatement {
     ansiQuotes: (sqlMode & ANSI_QUOTES) !== 0,
     backslashEscapes: (sqlMode & NO_BACKSLASH_ESCAPES) === 0,
   };
+}
+
+/** Returns the CONNECTION_ID() that the writing session had on the server where the statement first ran. */
+export const sessionIn = (event: Buffer): number => event.readUInt32LE(THREAD_ID_AT);
+
+/** What CURRENT_TIMESTAMP meant in a statement. */
+export interface StatementClock {
+  /** The seconds since 1970, in the form that `SET timestamp` takes. */
+  readonly timestamp: string;
+  /** The session's time zone. MySQL logs it only if the statement has used it. */
+  readonly timeZone: string | undefined;
+}
+
+export function clockIn(event: Buffer): StatementClock {
+  const databaseAt = variablesAt(event) + event.readUInt16LE(VARIABLES_LENGTH_AT);
+  let microseconds = 0;
+  let timeZone: string | undefined;
+  for (let at = variablesAt(event); at < databaseAt; at = nextVariable(event, at)) {
+    if (event[at] === CODE.microseconds) microseconds = event.readUIntLE(at + 1, 3);
+    if (event[at] === CODE.timeZone) timeZone = event.toString('utf8', at + 2, nextVariable(event, at));
+  }
+  return { timestamp: `${event.readUInt32LE(0)}.${String(microseconds).padStart(6, '0')}`, timeZone };
 }
 
 /**

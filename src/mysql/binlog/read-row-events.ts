@@ -1,5 +1,5 @@
 /** Reads the row events of a binlog file as it streams, also those in compressed transactions. */
-import { isTransaction, MAGIC, TYPE_AT } from './event-format.ts';
+import { HEADER, isTransaction, MAGIC, TYPE_AT } from './event-format.ts';
 import { damaged, EventSplitter } from './event-splitter.ts';
 import { type Transaction, transactionIn } from './gtid-event.ts';
 import { parseTableMap, ROW_KINDS, TABLE_MAP_EVENT, type TableMap, tableIdIn } from './row-images.ts';
@@ -8,22 +8,28 @@ import { WholeEvents } from './whole-events.ts';
 export interface RowEvent {
   readonly transaction: Transaction;
   readonly map: TableMap;
-  /** The whole event without its checksum, for `rowsIn`. */
+  /** The event without its checksum, for `rowsIn`. */
   readonly event: Buffer;
+  /** False if `event` is only the beginning of one that exceeds `maxBytes`. */
+  readonly isWhole: boolean;
 }
 
 const isNeeded = (head: Buffer): boolean =>
   isTransaction(head) || head[TYPE_AT] === TABLE_MAP_EVENT || head.readUInt8(TYPE_AT) in ROW_KINDS;
 
+const TABLE_ID_BYTES = 6;
 /** The events of this many bytes are held at once. A compressed byte can stand for thousands. */
 const SLICE_BYTES = 4096;
 
 /** Yields the row events in log order. Throws if the file is damaged. */
-export async function* readRowEvents(file: AsyncIterable<Uint8Array>): AsyncGenerator<RowEvent> {
+export async function* readRowEvents(
+  file: AsyncIterable<Uint8Array>,
+  maxBytes = Number.POSITIVE_INFINITY,
+): AsyncGenerator<RowEvent> {
   const maps = new Map<number, TableMap>();
   const found: RowEvent[] = [];
   let transaction: Transaction | undefined;
-  const onEvent = (event: Buffer): void => {
+  const onEvent = (event: Buffer, isWhole: boolean): void => {
     if (isTransaction(event)) {
       transaction = transactionIn(event);
       maps.clear();
@@ -31,10 +37,14 @@ export async function* readRowEvents(file: AsyncIterable<Uint8Array>): AsyncGene
     else {
       const map = maps.get(tableIdIn(event));
       if (!map || !transaction) throw damaged('a row event lacks its table map or its GTID');
-      found.push({ transaction, map, event });
+      found.push({ transaction, map, event, isWhole });
     }
   };
-  const reader = new WholeEvents({ bytesToKeep: (head, length) => (isNeeded(head) ? length : 0), onEvent });
+  const bytesToKeep = (head: Buffer, length: number): number => {
+    if (!isNeeded(head)) return 0;
+    return length > maxBytes ? HEADER + TABLE_ID_BYTES : length;
+  };
+  const reader = new WholeEvents({ bytesToKeep, onEvent });
   const events = new EventSplitter(reader);
   let start = MAGIC.length;
   try {

@@ -132,6 +132,22 @@ export function parseTableMap(event: Buffer): TableMap {
   return { database, table, columns, optional: event.subarray(cursor.at) };
 }
 
+/** The type of the optional metadata that has the columns' names, under `binlog_row_metadata=FULL`. */
+const NAMES_FIELD = 4;
+
+/** Returns the columns' names, or undefined if the table map has none. */
+export function columnNamesIn({ optional = Buffer.alloc(0) }: TableMap): string[] | undefined {
+  for (const fields = new Cursor(optional, 0); fields.at < optional.length; ) {
+    const type = fields.take(1).readUInt8();
+    const field = new Cursor(fields.take(fields.integer()), 0);
+    if (type !== NAMES_FIELD) continue;
+    const names: string[] = [];
+    while (field.at < field.event.length) names.push(field.take(field.integer()).toString());
+    return names;
+  }
+  return undefined;
+}
+
 /** Yields the rows of an event that has no checksum. The values share the event's memory. */
 export function* rowsIn(event: Buffer, { columns }: TableMap): Generator<RowChange> {
   const type = event.readUInt8(TYPE_AT);

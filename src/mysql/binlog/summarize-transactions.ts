@@ -1,6 +1,5 @@
 /** Summarizes what each transaction of a binlog file has changed, as the file streams. */
-import type { Change } from '../../api/history.ts';
-import { ChangeCollector } from './change-collector.ts';
+import { ChangeCollector, type Collected } from './change-collector.ts';
 import { BOUNDARY_EVENTS, isTransaction, LENGTH_AT, MAGIC, typeOf } from './event-format.ts';
 import { CHECKSUM_BYTES, damaged, type EventReader, EventSplitter } from './event-splitter.ts';
 import { type Transaction, transactionIn, transactionLengthIn } from './gtid-event.ts';
@@ -9,14 +8,12 @@ import { PAYLOAD_EVENT, PayloadExpander } from './payload-event.ts';
 export type TransactionSummary = Transaction & {
   /** The transaction's size in this file, which is its compressed size if it is compressed. */
   readonly bytes: number;
-  /** Empty for a view change or an empty transaction. See docs/reference/history-changes.md. */
-  readonly changes: readonly Change[];
-};
+} & Collected;
 
 /**
  * Calls `onTransaction` for each whole transaction, in log order. `isWanted` sees every transaction, after
  * the previous one has been reported, and one that it rejects is skipped undecoded. Throws if the file is
- * damaged, or ends within a transaction. Neither a summary nor an error holds a value or statement text.
+ * damaged, or ends within a transaction. Neither a change nor an error holds a value or statement text.
  */
 export async function summarizeTransactions(
   file: AsyncIterable<Uint8Array>,
@@ -111,13 +108,16 @@ class TransactionReader implements EventReader {
     if (this.#bytes < this.#announcedBytes || isOpen || this.#payload.isWithinEvent)
       throw new Error(`the binary log ends within the transaction ${source}:${number}`);
     if (this.#isSkipping) return;
+    const { changes, session, alterEvent } = this.#changes.take();
     this.#onTransaction({
       source,
       number,
       committedAt,
       origin,
       bytes: this.#bytes,
-      changes: this.#changes.take(),
+      changes,
+      session,
+      alterEvent,
     });
   }
 
