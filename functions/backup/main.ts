@@ -28,6 +28,7 @@ import { InvalidConfig } from '../../src/runtime/config.ts';
 import { run } from '../../src/runtime/run-main.ts';
 import { runUndo } from '../../src/undo/command.ts';
 import { answerUndo, printConflicts } from '../../src/undo/exchange-files.ts';
+import type { OldRows } from '../../src/undo/run.ts';
 
 const HELP = `backup COMMAND
 
@@ -42,6 +43,7 @@ Commands:
   history                prints the transactions in the binary log that match HISTORY_QUERY, as lines of JSON
   undo                   restores the data before the transactions of UNDO_REQUEST, prints a plan to revert them,
                          and carries it out once it is answered
+  undo-log               does the same with the old rows in the binary log, or says that it needs a restore
   undo-answer JSON       answers the plan of the undo that runs in this container
   undo-conflicts         prints the conflicts of that undo, as lines of JSON
   --help                 this text
@@ -96,15 +98,23 @@ async function history(): Promise<void> {
   process.stdout.write('', () => process.exit(code));
 }
 
-/** Runs `undo`. A signal can end it at any moment, because the primary rolls an open transaction back. */
-async function undo(): Promise<void> {
+const OLD_ROWS = new Map<string, OldRows>([
+  ['undo', 'restore'],
+  ['undo-log', 'log'],
+]);
+
+/**
+ * Runs `undo` or `undo-log`. A signal can end it at any moment, because the primary rolls an open transaction
+ * back.
+ */
+async function undo(from: OldRows): Promise<void> {
   const env = { ...readHttpProxySettings(), ...process.env };
   const end = (code: number): void => {
     emptyScratch(env, code, () => undefined);
     process.stdout.write('', () => process.exit(code));
   };
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.once(signal, () => end(1));
-  end(await runUndo(env, (line) => console.log(JSON.stringify(line))));
+  end(await runUndo(env, (line) => console.log(JSON.stringify(line)), from));
 }
 
 async function main(): Promise<void> {
@@ -116,7 +126,8 @@ async function main(): Promise<void> {
   if (name === 'history' && others.length === 0) return history();
   if (name === 'undo-answer' && others.length === 1) return answerUndo(process.env, String(others[0]));
   if (name === 'undo-conflicts' && others.length === 0) return printConflicts(process.env, process.stdout);
-  if (name === 'undo' && others.length === 0) return undo();
+  const oldRows = OLD_ROWS.get(name);
+  if (oldRows && others.length === 0) return undo(oldRows);
   const command = COMMANDS[name];
   if (!command || others.length > 0) {
     throw new InvalidConfig(`unknown command "${process.argv.slice(2).join(' ')}" (--help lists them)`);

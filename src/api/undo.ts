@@ -23,6 +23,8 @@ export interface UndoRequest {
 export interface UndoAnswer {
   readonly skipsConflicts: boolean;
   readonly splitsTransactions: boolean;
+  /** Allows the undo to move or alter what the plan lists under `keptAside`. */
+  readonly setsAside: boolean;
 }
 
 /** The reasons why a row or a column cannot be reverted, each with its meaning for the user. */
@@ -33,6 +35,7 @@ export const CONFLICTS = {
   noParent: 'its parent row is gone, or is another one now',
   hasChildren: 'other rows refer to it',
   check: 'the result would violate a CHECK constraint',
+  noValue: 'a column was added since, and the value that the row would have got is unknown',
   json: 'it must be inserted anew, and its JSON cannot be copied exactly',
 } as const;
 export type ConflictKind = keyof typeof CONFLICTS;
@@ -45,8 +48,20 @@ export interface TableCounts extends UndoTable {
   readonly conflicts: Readonly<Partial<Record<ConflictKind, number>>>;
 }
 
+/** A table or stored object that was created after the mistake, and has to make room for the old ones. */
+export interface KeptAside {
+  readonly kind: 'table' | 'view' | 'procedure' | 'function' | 'event';
+  readonly database: string;
+  readonly name: string;
+  /** Its name after the undo, in the same database. */
+  readonly keptAs: string;
+  /** For a table, the time of the last write that is not part of the mistake. Absent if there was none. */
+  readonly lastWrite?: string;
+}
+
 export interface UndoResult {
   readonly tables: readonly TableCounts[];
+  readonly keptAside?: readonly KeptAside[];
   /** The objects to create again, such as "the table shop.orders" or "the column shop.orders.note". */
   readonly objects: readonly string[];
   /** SQL that the user has to run, such as the reverse of a rename, or the constraints of a column. */
@@ -60,6 +75,8 @@ export interface UndoResult {
 export interface UndoPlan extends UndoResult {
   /** False if the Job has nothing to change, and so needs no answer. */
   readonly hasWork: boolean;
+  /** Where the old rows come from. `why` is a clause without a full stop. */
+  readonly oldRows?: { readonly from: 'log' | 'restore'; readonly why: string };
   /** Set if the rows do not fit one transaction of the group, and so need `splitsTransactions`. */
   readonly split?: { readonly bytes: number; readonly limit: number };
 }
@@ -68,12 +85,23 @@ export interface UndoPlan extends UndoResult {
  * A line of the Job's log. `plan` comes once. After an answer, `result` or `error` follows. After an `error`,
  * `committed` tells what the undo has changed, and `hasConflicts` that it has stopped at new conflicts. In
  * each case the program then keeps running for a while, so that the plugin can fetch the conflicts.
+ *
+ * The command `undo-log` can end with an `error` that has `needs`, instead of a plan. It has then changed
+ * nothing, and the undo needs another Job.
  */
 export type UndoLine =
   | { readonly progress: string }
   | { readonly plan: UndoPlan }
   | { readonly result: UndoResult }
-  | { readonly error: string; readonly committed?: string; readonly hasConflicts?: boolean };
+  | {
+      readonly error: string;
+      readonly committed?: string;
+      readonly hasConflicts?: boolean;
+      readonly needs?: UndoNeeds;
+    };
+
+/** A Job that restores the data, or one that reads the log on a volume of this size. */
+export type UndoNeeds = { readonly job: 'restore' } | { readonly job: 'log'; readonly volumeBytes: number };
 
 /** A line that `backup undo-conflicts` prints. Binary values are hexadecimal, after `0x`. */
 export interface ConflictRow extends UndoTable {
@@ -81,6 +109,8 @@ export interface ConflictRow extends UndoTable {
   readonly key: Readonly<Record<string, string | null>>;
   /** The columns that later writes have changed, if the conflict is `changed`. */
   readonly columns?: readonly string[];
+  /** For `noParent` and `hasChildren`, the foreign key and the table at its other end. */
+  readonly foreignKey?: UndoTable & { readonly name: string };
   /** The row before the mistake, or null if the mistake has inserted it. */
   readonly before: Readonly<Record<string, string | null>> | null;
 }

@@ -16,6 +16,7 @@ import { readSource, type Source } from './client/read-source.ts';
 import { historyJob } from './history/build-job.ts';
 import { closeFinalGap } from './history/close-final-gap.ts';
 import { formatListing } from './history/format-listing.ts';
+import { gtidSetOf, listGtidSets } from './history/list-gtid-sets.ts';
 import { parseQuery } from './history/parse-query.ts';
 import { runJob } from './history/run-job.ts';
 import { suggestUndo } from './history/suggest-undo.ts';
@@ -43,8 +44,8 @@ export async function history({
   if (typeof result === 'number') return result;
   const found = members || manifest ? result : await checkedAgainstStatus(result, source);
   const lines = json
-    ? JSON.stringify(found, undefined, 2).split('\n')
-    : [...formatListing(found), ...suggestUndo(found, source)];
+    ? JSON.stringify({ ...found, gtids: gtidSetOf(found.transactions) }, undefined, 2).split('\n')
+    : [...formatListing(found), ...listGtidSets(found), ...suggestUndo(found, source)];
   return printResult(lines.map(printable).join('\n'));
 }
 

@@ -39,6 +39,10 @@ export interface UndoFlags {
   readonly isConfirmed: boolean;
   readonly isDryRun: boolean;
   readonly skipsConflicts: boolean;
+  /** True if tables that have replaced the old ones may be moved (--set-aside). */
+  readonly setsAside: boolean;
+  /** True if the old rows are to be restored even if the binary log has them (--restore). */
+  readonly restores: boolean;
   /** The file for the conflicting rows, or `-` for standard output (--conflicts). */
   readonly conflicts: string | undefined;
 }

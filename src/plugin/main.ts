@@ -33,7 +33,9 @@ Options of history:
   --since-time TIME      like --since, with a time such as 2026-12-17T14:00:00Z
   --until-time TIME      like --until, with a time
   --database DB          only changes in this database
-  --table NAME           only changes of this table, named without its database; can be repeated
+  --table NAME           only changes of this table, as TABLE or DB.TABLE; can be repeated
+  --column NAME          only updates that changed this column; can be repeated
+  --session ID           only transactions of this session; can be repeated
   --kind KIND            only insert, update, delete or ddl; can be repeated
   --min-size SIZE        only transactions that take this much of the log, such as 500k or 1Mi
   --limit N              list at most N transactions (50; up to 10000)
@@ -46,6 +48,8 @@ Options of undo, which exits with 3 if a dry run finds conflicts, or if they sto
   --skip-conflicts       revert the other rows and columns, instead of stopping at conflicts
   --conflicts FILE       write the keys and old values of conflicting rows as JSON lines; - is standard output
   --split-transactions   commit in parts if the rows do not fit one transaction of the group
+  --set-aside            rename the tables that have replaced the dropped ones, as after loading a dump
+  --restore              get the old rows from a restore, even if the binary log has them
   --image IMAGE          the operator's image, if the plugin cannot find it
 
 The plugin runs kubectl with your credentials. Each verb needs these RBAC permissions:
@@ -63,6 +67,8 @@ const FLAG_OWNERS = [
   ['until', 'history'],
   ['until-time', 'history'],
   ['kind', 'history'],
+  ['column', 'history'],
+  ['session', 'history'],
   ['min-size', 'history'],
   ['limit', 'history'],
   ['image', 'history', 'undo'],
@@ -71,6 +77,8 @@ const FLAG_OWNERS = [
   ['dry-run', 'undo'],
   ['skip-conflicts', 'undo'],
   ['conflicts', 'undo'],
+  ['set-aside', 'undo'],
+  ['restore', 'undo'],
   ['keep-definers', 'import'],
   ['split-transactions', 'import', 'undo'],
   ['accept', 'promote'],
@@ -126,6 +134,8 @@ async function main(args: readonly string[]): Promise<number> {
       isConfirmed: values.yes === true,
       isDryRun: values['dry-run'] === true,
       skipsConflicts: values['skip-conflicts'] === true,
+      setsAside: values['set-aside'] === true,
+      restores: values.restore === true,
       conflicts: values.conflicts,
     },
   });
@@ -153,6 +163,8 @@ function parse(args: readonly string[]) {
         until: { type: 'string' },
         'until-time': { type: 'string' },
         kind: { type: 'string', multiple: true },
+        column: { type: 'string', multiple: true },
+        session: { type: 'string', multiple: true },
         'min-size': { type: 'string' },
         limit: { type: 'string' },
         image: { type: 'string' },
@@ -165,6 +177,8 @@ function parse(args: readonly string[]) {
         'dry-run': { type: 'boolean' },
         'skip-conflicts': { type: 'boolean' },
         conflicts: { type: 'string' },
+        'set-aside': { type: 'boolean' },
+        restore: { type: 'boolean' },
         accept: { type: 'string' },
         'writers-stopped': { type: 'string' },
         version: { type: 'boolean' },

@@ -1,6 +1,7 @@
 /**
- * Implements `kubectl mysql undo`. A Job restores the data from before the mistake, plans what to revert,
- * and writes to the primary once the user has confirmed the plan.
+ * Implements `kubectl mysql undo`. A Job gets the rows from before the mistake, plans what to revert, and
+ * writes to the primary once the user has confirmed the plan. It reads them from the binary log if it can.
+ * Otherwise a second Job restores them.
  */
 import type { Mysql } from '../api/mysql.ts';
 import type { UndoRequest } from '../api/undo.ts';
@@ -11,7 +12,7 @@ import { findInstallation } from './job/find-installation.ts';
 import { withInterruption } from './job/interruption.ts';
 import { listMembers } from './job/members.ts';
 import { askYesOrNo } from './undo/ask-on-terminal.ts';
-import { undoJob } from './undo/build-job.ts';
+import { type JobWork, undoJob } from './undo/build-job.ts';
 import { ConflictsFile } from './undo/conflicts-file.ts';
 import { Consent } from './undo/consent.ts';
 import {
@@ -21,7 +22,7 @@ import {
   isSuccess,
   type Outcome,
 } from './undo/describe-outcome.ts';
-import { obstacleToUndo } from './undo/find-obstacle.ts';
+import { obstacleToRestore, obstacleToUndo } from './undo/find-obstacle.ts';
 import { formatResult } from './undo/format-plan.ts';
 import { parseRequest } from './undo/parse-request.ts';
 import { recordEvent } from './undo/record-event.ts';
@@ -41,17 +42,29 @@ export async function undo(invocation: Invocation): Promise<number> {
   // Try the file before the waits, but hold it only while Ctrl-C leads to a cleanup.
   reserveFile()?.close();
   const mysql = await ensureAwake(kubectl, name);
-  await waitForTransaction(kubectl, mysql, request.gtids, 'undo');
-  const members = await listMembers(kubectl, name);
-  const installation = await findInstallation({ kubectl, mysql }, members, image);
-  const job = new UndoJob(kubectl, undoJob(mysql, members, installation, request, flags.isDryRun));
+  const jobFor = async (work: JobWork, signal: AbortSignal): Promise<UndoJob> => {
+    if (work.job === 'restore') {
+      const why = obstacleToRestore(mysql);
+      if (why) throw new CommandError(`the undo needs a restore, because ${work.why}. But ${why}`);
+      await waitForTransaction(kubectl, mysql, request.gtids, 'undo', signal);
+    }
+    const members = await listMembers(kubectl, name);
+    const installation = await findInstallation({ kubectl, mysql }, members, image);
+    return new UndoJob(
+      kubectl,
+      undoJob(mysql, members, installation, request, { isDryRun: flags.isDryRun, work }),
+    );
+  };
+  const work: JobWork = flags.restores
+    ? { job: 'restore', why: 'you have passed --restore' }
+    : { job: 'log' };
   return withInterruption(async (signal) => {
     const conflicts = reserveFile();
     const consent = consentOf(invocation, signal);
     const show = (lines: readonly string[]): void => showOutput(invocation, lines);
-    const run = new UndoRun({ job, consent, conflicts, isDryRun: flags.isDryRun, show, signal });
-    const { found, isJobRunning } = await run.run().finally(() => conflicts?.close());
-    report(invocation, request, found, isJobRunning ? job.name : undefined);
+    const run = new UndoRun({ jobFor, work, consent, conflicts, isDryRun: flags.isDryRun, show, signal });
+    const { found, runningJob } = await run.run().finally(() => conflicts?.close());
+    report(invocation, request, found, runningJob);
     const done = found.result ?? found.plan;
     if (isSuccess(found) && done?.committed) await recordEvent(kubectl, mysql, request, done);
     return signal.aborted ? Number(signal.reason) : exitCodeOf(found);
@@ -68,10 +81,10 @@ function refuseContradictions({ rest, json, at, undo: flags }: Invocation): void
 }
 
 function consentOf({ splitsTransactions, undo: flags }: Invocation, signal: AbortSignal): Consent {
-  const { isConfirmed, isDryRun, skipsConflicts } = flags;
+  const { isConfirmed, isDryRun, skipsConflicts, setsAside } = flags;
   const canAsk = !isConfirmed && !isDryRun && process.stdin.isTTY && process.stderr.isTTY;
   return new Consent(
-    { isConfirmed, skipsConflicts, splitsTransactions },
+    { isConfirmed, skipsConflicts, splitsTransactions, setsAside },
     canAsk ? (question) => askYesOrNo(question, signal) : undefined,
   );
 }

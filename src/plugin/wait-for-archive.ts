@@ -62,6 +62,7 @@ export async function waitForTransaction(
   source: Mysql,
   gtid: string,
   work: 'restore' | 'undo' = 'restore',
+  signal?: AbortSignal,
 ): Promise<void> {
   if (!isArchived(source) || !source.status?.nodes?.length) return;
   const { name } = source.metadata;
@@ -69,6 +70,7 @@ export async function waitForTransaction(
   await waitFor({
     read: () => kubectl.json<Live<CronJob>>('get', 'cronjob', backupName(name)),
     seconds: (2 * MAX_ARCHIVE_DELAY_MS) / 1_000,
+    ...(signal && { signal }),
     progress: () => `Waiting for up to ${MAX_ARCHIVE_DELAY_MS / 1_000} s, until ${gtid} is in the bucket.`,
     isDone: (cronJob) => {
       const { gtids = '', failed } = archiverStatusOn(cronJob) ?? {};

@@ -34,6 +34,7 @@ export async function waitForAnswer(env: Environment): Promise<UndoAnswer> {
   return {
     skipsConflicts: answer?.skipsConflicts === true,
     splitsTransactions: answer?.splitsTransactions === true,
+    setsAside: answer?.setsAside === true,
   };
 }
 

@@ -1,67 +1,182 @@
 /** Matches the recorded tables with those on the primary, and refuses what has changed too much since. */
-import type { HistoryEntry } from '../api/history.ts';
+import type { UndoTable } from '../api/undo.ts';
 import { quoteTable, shownTable, type TableName } from '../mysql/sql/catalog.ts';
-import { QUOTED_NAME, unquoted } from '../mysql/sql/lexer.ts';
-import { itemsOf } from '../mysql/sql/parse-show-create-table.ts';
-import { quoteText, shownName } from '../mysql/sql/quote.ts';
-import { textOf } from '../seed/copy/raw-bytes-session.ts';
+import { quoteName, quoteText, shownName } from '../mysql/sql/quote.ts';
 import type { Definitions } from './apply/definitions.ts';
-import { assertNotReplaced } from './base/classify-mistakes.ts';
-import { CannotUndo, type UndoSession } from './base/session.ts';
+import type { SetAside } from './apply/set-aside.ts';
+import { type Mistake, reverseOfRename, tableOf } from './base/classify-mistakes.ts';
+import { constraintsOf } from './base/constraint-text.ts';
+import { CannotUndo, excludeAdvice, type UndoSession } from './base/session.ts';
 import {
+  assertMergeable,
   columnsNamed,
   type ForeignKey,
   isSameTable,
-  readForeignKeys,
   readShape,
   type TableShape,
 } from './base/table-shape.ts';
-import type { UndoTarget } from './merge/working-tables.ts';
-import { ownerOf } from './record/record-ddl.ts';
+import { isAbout, type LoggedDdl, type Trace, traceTable } from './base/trace-table.ts';
+import type { RecordedStep, UndoTarget } from './merge/working-tables.ts';
+import { ownerOf } from './record/record-drops.ts';
 import type { DroppedTable, Recording } from './record/recording.ts';
 
-/** `laterDdl` has the DDL since the first mistake that is neither a mistake nor part of this undo. */
-export async function findTargets(
+/** Refuses what the log and the primary already show, before a restore that can take hours. */
+export async function assertTablesUsable(
   primary: UndoSession,
-  recording: Recording,
-  definitions: Definitions,
-  laterDdl: readonly HistoryEntry[],
-): Promise<UndoTarget[]> {
+  mistakes: readonly Mistake[],
+  excluded: readonly UndoTable[],
+  ddl: readonly LoggedDdl[],
+): Promise<void> {
+  const skipped = new Set(excluded.map((table) => quoteTable(tableOf(table))));
+  const seen = new Set<string>();
+  for (const mistake of mistakes)
+    for (const table of mistake.tables) {
+      const key = `${mistake.kind} ${quoteTable(table)}`;
+      if (!skipped.has(quoteTable(table)) && !seen.has(key)) await assertUsable(primary, mistake, table, ddl);
+      seen.add(key);
+      // A table that has this name afterwards is kept aside, whatever has become of it.
+      if (mistake.kind === 'dropTables' || mistake.kind === 'createTable') skipped.add(quoteTable(table));
+    }
+}
+
+async function assertUsable(
+  primary: UndoSession,
+  { kind, time }: Mistake,
+  table: TableName,
+  ddl: readonly LoggedDdl[],
+): Promise<void> {
+  const dropsDatabase = ddl.filter(({ changes }) =>
+    changes.some((one) => one.verb === 'DROP DATABASE' && isAbout(one, table)),
+  );
+  if (kind === 'dropTables' && dropsDatabase.length > 0 && !dropsDatabase.some(({ isMistake }) => isMistake))
+    await assertDatabaseExists(primary, table);
+  if (kind !== 'rows' && kind !== 'truncate' && kind !== 'dropColumns') return;
+  const trace = traceTable(table, time, ddl);
+  if (kind === 'dropColumns') assertNotRenamed(table, time, trace, ddl);
+  await assertNameFree(primary, table, trace);
+  const shape = trace.isDropped ? undefined : await readShape(primary, trace.table);
+  if (shape) assertMergeable({ ...shape, ...table });
+}
+
+async function assertDatabaseExists(primary: UndoSession, table: TableName): Promise<void> {
+  if (!(await exists(primary, 'SCHEMATA', `SCHEMA_NAME = ${quoteText(table.schema)}`)))
+    throw new CannotUndo(
+      `the database of ${shownTable(table)} has been dropped since`,
+      `If that was a mistake too, pass its GTID as well. Otherwise run the same command after this statement: CREATE DATABASE ${quoteName(table.schema)};`,
+    );
+}
+
+/** The undo follows a rename, unless another table has got the name, as after an online schema change. */
+async function assertNameFree(primary: UndoSession, old: TableName, { table }: Trace): Promise<void> {
+  if (!isSameTable(old, table) && (await readShape(primary, old)))
+    throw new CannotUndo(
+      `${shownTable(old)} may no longer have the same rows as at the mistake, because that table was renamed to ${shownTable(table)}, and another one has its name`,
+      excludeAdvice(old),
+    );
+}
+
+/**
+ * Throws CannotUndo if the table or one of its columns has been renamed since a mistake dropped a column. The
+ * statements that add that column's indexes and constraints again would use the old names.
+ */
+function assertNotRenamed(table: TableName, since: string, trace: Trace, ddl: readonly LoggedDdl[]): void {
+  const renames = ddl.filter(
+    ({ time, changes }) =>
+      time > since &&
+      changes.some(
+        (one) => (isAbout(one, table) || isAbout(one, trace.table)) && (one.renamedTo || one.renamedColumns),
+      ),
+  );
+  const columns = renames.flatMap(({ changes }) =>
+    changes.flatMap(({ renamedColumns = [] }) => renamedColumns),
+  );
+  const firstNames = columns.filter(({ from }, at) => !columns.slice(0, at).some(({ to }) => to === from));
+  if (
+    !isSameTable(table, trace.table) ||
+    firstNames.some(({ from }) => (trace.nameOf(from) ?? from) !== from)
+  )
+    throw new CannotUndo(
+      `${shownTable(table)} or one of its columns has been renamed since the column was dropped`,
+      `Run the same command after these statements, and then rename again: ${renames.toReversed().map(reverseOfRename).join(' ')}`,
+    );
+}
+
+export interface TargetContext {
+  readonly recording: Recording;
+  readonly definitions: Definitions;
+  readonly aside: SetAside;
+  readonly ddl: readonly LoggedDdl[];
+}
+
+export async function findTargets(primary: UndoSession, context: TargetContext): Promise<UndoTarget[]> {
+  const { recording, definitions, aside, ddl } = context;
   await assertSameOwners(primary, recording);
   await definitions.findPresentDatabases(primary);
+  await aside.read(primary);
+  const steps = [
+    ...Map.groupBy(recording.rows, ({ step, before }) => `${step} ${quoteTable(before.shape)}`).values(),
+  ].flatMap((ranges): RecordedStep[] => {
+    const [first] = ranges;
+    return first ? [{ ...first, ranges, trace: traceTable(first.before.shape, first.time, ddl) }] : [];
+  });
   const targets: UndoTarget[] = [];
-  for (const steps of Map.groupBy(recording.rows, ({ before }) => quoteTable(before.shape)).values()) {
-    const [first] = steps;
-    if (!first) continue;
-    const table = first.before.shape;
-    const dropped = recording.tables.find(({ shape }) => isSameTable(shape, table));
-    assertNotReplaced(table, first.time, laterDdl, dropped && steps.at(-1)?.time);
-    const location = (): TableName | undefined => definitions.locationOf(table);
-    if (dropped && location() !== table) await assertCanRecreate(primary, recording, dropped);
-    const present = location();
-    const shape = present ? await readShape(primary, present) : dropped?.shape;
-    if (shape?.engine !== 'InnoDB')
-      throw new CannotUndo(`${shownTable(table)} is gone, or is no longer an InnoDB table`);
-    const columns = recording.columns.filter((one) => isSameTable(one.table, table));
-    const missing = columns
-      .filter(({ column }) => columnsNamed(shape, [column.name]).length === 0)
-      .toReversed();
-    targets.push({
-      shape: { ...missing.reduce(withColumn, shape), name: table.name },
-      location,
-      absentColumns: () =>
-        missing.filter((one) => !definitions.isCreated(one)).map(({ column }) => column.name),
-      isRecreated:
-        dropped !== undefined ||
-        (columns.length > 0 &&
-          steps.every(({ before, after }) => before.shape.columns.length > after.shape.columns.length)),
-    });
-  }
+  for (const own of Map.groupBy(steps, ({ trace }) => quoteTable(trace.table)).values())
+    if (own[0]) targets.push(await targetOf(primary, context, own[0].trace.table, own));
   return targets;
 }
 
+async function targetOf(
+  primary: UndoSession,
+  context: TargetContext,
+  table: TableName,
+  steps: readonly RecordedStep[],
+): Promise<UndoTarget> {
+  const { recording, definitions } = context;
+  const dropped = recording.tables.find(({ shape }) => isSameTable(shape, table));
+  if (dropped && !definitions.isRenamed) await assertCanRecreate(primary, context, dropped);
+  for (const { before, trace } of new Map(
+    steps.map((step) => [quoteTable(step.before.shape), step]),
+  ).values())
+    await assertNameFree(primary, before.shape, trace);
+  const location = (): TableName | undefined => definitions.locationOf(table);
+  const present = location();
+  const shape = present ? await readShape(primary, present) : dropped?.shape;
+  if (shape?.engine !== 'InnoDB')
+    throw new CannotUndo(
+      `${shownTable(table)} is gone, or is no longer an InnoDB table`,
+      excludeAdvice(steps[0]?.before.shape ?? table),
+    );
+  const columns = recording.columns.filter((one) => isSameTable(one.table, table));
+  const missing = columns
+    .filter(({ column }) => columnsNamed(shape, [column.name]).length === 0)
+    .toReversed();
+  const ownColumns = columns.map(({ column: { name } }) => ({
+    name,
+    initial: undefined,
+    isAltered: false,
+    isOwn: true as const,
+  }));
+  return {
+    shape: { ...missing.reduce(withColumn, shape), name: table.name },
+    location,
+    absentColumns: () =>
+      missing.filter((one) => !definitions.isCreated(one)).map(({ column }) => column.name),
+    isRecreated:
+      dropped !== undefined ||
+      (columns.length > 0 &&
+        steps.every(({ before, after }) => before.shape.columns.length > after.shape.columns.length)),
+    recorded: steps.map((step) => ({
+      ...step,
+      trace: { ...step.trace, added: [...step.trace.added, ...ownColumns] },
+    })),
+  };
+}
+
 /** Data that a tenant has dropped must not come back into a database that another one has now. */
-async function assertSameOwners(primary: UndoSession, { owners }: Recording): Promise<void> {
+export async function assertSameOwners(
+  primary: Pick<UndoSession, 'run'>,
+  { owners }: Pick<Recording, 'owners'>,
+): Promise<void> {
   for (const [database, owner] of owners)
     if ((await ownerOf(primary, database)) !== owner)
       throw new CannotUndo(
@@ -75,56 +190,60 @@ function withColumn(shape: TableShape, { column, predecessors }: Recording['colu
   return { ...shape, columns: shape.columns.toSpliced(place, 0, column) };
 }
 
+const exists = async (primary: UndoSession, view: string, condition: string): Promise<boolean> =>
+  (await primary.number(`SELECT COUNT(*) FROM information_schema.${view} WHERE ${condition}`)) > 0;
+
+/** Throws CannotUndo if something that the undo does not keep aside has a name that the table needs. */
 async function assertCanRecreate(
   primary: UndoSession,
-  { databases }: Recording,
+  { recording, definitions, aside }: TargetContext,
   { shape, triggers }: DroppedTable,
 ): Promise<void> {
   const schema = quoteText(shape.schema);
-  const exists = async (view: string, condition: string): Promise<boolean> =>
-    (await primary.number(`SELECT COUNT(*) FROM information_schema.${view} WHERE ${condition}`)) > 0;
-  if (await exists('TABLES', `TABLE_SCHEMA = ${schema} AND TABLE_NAME = ${quoteText(shape.name)}`))
+  const isView = await exists(
+    primary,
+    'VIEWS',
+    `TABLE_SCHEMA = ${schema} AND TABLE_NAME = ${quoteText(shape.name)}`,
+  );
+  if (isView && !aside.kept.some(({ database, name }) => database === shape.schema && name === shape.name))
     throw new CannotUndo(
-      `${shownTable(shape)} has been created again. Rename that table to make room, and run the same command`,
+      `${shownTable(shape)} has been created again, as a view`,
+      'Rename or drop that view, and run the same command',
     );
-  if (
-    !databases.some(({ name }) => name === shape.schema) &&
-    !(await exists('SCHEMATA', `SCHEMA_NAME = ${schema}`))
-  )
-    throw new CannotUndo(`the database of ${shownTable(shape)} has been dropped since`);
-  const isElsewhere = (column: string): string => `${column} NOT LIKE '\\\\_undo\\\\_%'`;
-  for (const { name } of triggers)
-    if (
-      await exists(
-        'TRIGGERS',
-        `TRIGGER_SCHEMA = ${schema} AND TRIGGER_NAME = ${quoteText(name)} AND ${isElsewhere('EVENT_OBJECT_TABLE')}`,
-      )
-    )
-      throw new CannotUndo(`another table has a trigger ${shownName(name)} now, as ${shownTable(shape)} had`);
-  const isConstraint = `CONSTRAINT_SCHEMA = ${schema} AND CONSTRAINT_TYPE IN ('FOREIGN KEY', 'CHECK') AND ${isElsewhere('TABLE_NAME')}`;
-  for (const name of itemsOf(shape.statement)
-    .flatMap((item) => CONSTRAINT.exec(textOf(item))?.[1] ?? [])
-    .map(unquoted))
-    if (await exists('TABLE_CONSTRAINTS', `${isConstraint} AND CONSTRAINT_NAME = ${quoteText(name)}`))
+  if (!recording.databases.some(({ name }) => name === shape.schema))
+    await assertDatabaseExists(primary, shape);
+  const holders = [
+    ...triggers.map(({ name }) => ({
+      what: `a trigger ${shownName(name)}`,
+      query: `SELECT EVENT_OBJECT_TABLE FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA = ${schema} AND TRIGGER_NAME = ${quoteText(name)}`,
+    })),
+    ...constraintsOf(shape).map(({ name, isForeignKey }) => ({
+      what: `a constraint ${shownName(name)}`,
+      query: `SELECT TABLE_NAME FROM information_schema.TABLE_CONSTRAINTS WHERE CONSTRAINT_SCHEMA = ${schema} AND CONSTRAINT_TYPE = '${isForeignKey ? 'FOREIGN KEY' : 'CHECK'}' AND CONSTRAINT_NAME = ${quoteText(name)}`,
+    })),
+  ];
+  for (const { what, query } of holders) {
+    const [[name] = []] = await primary.run(query);
+    const holder = { schema: shape.schema, name: name ?? '' };
+    if (name && !aside.has(holder) && name !== definitions.temporaryOf(shape).name)
       throw new CannotUndo(
-        `another table has a constraint ${shownName(name)} now, as ${shownTable(shape)} had`,
+        `${shownTable(holder)} has ${what} now, as ${shownTable(shape)} had`,
+        'Give that another name, or drop it, and run the same command',
       );
+  }
 }
 
-const CONSTRAINT = new RegExp(`^CONSTRAINT (${QUOTED_NAME})`);
-
 /** Returns the foreign keys from and to the targets, as they will be once all tables are back. */
-export async function foreignKeysOf(
-  primary: UndoSession,
-  { tables }: Recording,
+export function foreignKeysOf(
+  { recording: { tables }, aside }: TargetContext,
   targets: readonly UndoTarget[],
-): Promise<ForeignKey[]> {
+): ForeignKey[] {
   const recreated = targets.filter(({ shape }) =>
     tables.some((dropped) => isSameTable(dropped.shape, shape)),
   );
   const isRecreated = (table: TableName): boolean =>
     recreated.some(({ shape, location }) => isSameTable(location() ?? shape, table));
-  const present = (await readForeignKeys(primary)).filter(({ child }) => !isRecreated(child));
+  const present = aside.foreignKeys.filter(({ child }) => !isRecreated(child));
   return [...present, ...tables.flatMap(({ foreignKeys }) => foreignKeys)].filter(({ child, parent }) =>
     targets.some(({ shape }) => isSameTable(shape, child) || isSameTable(shape, parent)),
   );

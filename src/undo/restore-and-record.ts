@@ -50,7 +50,7 @@ export async function restoreAndRecord(
   // The good transactions between two mistakes are replayed under the same settings as those before.
   if (existsSync(settings))
     for (const statement of (await readFile(settings, 'utf8')).trim().split('\n')) await db.run(statement);
-  const recording = new Recording(await Workspace.open(db, at('job'), job.say), excluded);
+  const recording = await Recording.open(await Workspace.open(db, at('job'), job.say), excluded);
   await recordMistakes(recording, logs);
   return recording;
 }

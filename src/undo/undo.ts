@@ -1,186 +1,235 @@
 /** Plans an undo from the recording of its mistakes, and carries the plan out. */
-import type { HistoryEntry } from '../api/history.ts';
-import type { TableCounts, UndoAnswer, UndoPlan, UndoResult } from '../api/undo.ts';
+import type { UndoAnswer, UndoPlan, UndoResult } from '../api/undo.ts';
 import { Permanent } from '../errors.ts';
-import { shownTable } from '../mysql/sql/catalog.ts';
+import { quoteTable, shownTable } from '../mysql/sql/catalog.ts';
 import { serverError } from '../mysql/sql/classify-errors.ts';
-import { assertMerged, assertNoOrphans, assertUnaltered } from './apply/check-primary.ts';
+import { assertConsented, assertNothingNew, NEEDS_SPLIT } from './apply/check-consent.ts';
+import { commitRows } from './apply/commit-rows.ts';
 import { Definitions } from './apply/definitions.ts';
-import { sendRows } from './apply/send-rows.ts';
+import { sendBarrier } from './apply/hold-parents.ts';
+import { adviseUser } from './apply/left-to-user.ts';
+import { restricts } from './apply/send-rows.ts';
+import { SetAside } from './apply/set-aside.ts';
+import type { MistakeLog } from './base/mistake-log.ts';
 import type { OwnGtids } from './base/own-gtids.ts';
 import { ER_RUN_HOOK, type Primary } from './base/primary.ts';
-import { CannotUndo, commitNothing } from './base/session.ts';
-import { ID } from './base/workspace.ts';
-import { findTargets, foreignKeysOf } from './find-targets.ts';
-import { divideIntoParts } from './merge/divide-into-parts.ts';
-import { type Journal, writeJournal } from './merge/journal.ts';
+import { commitNothing, NeedsRestore } from './base/session.ts';
+import type { ForeignKey } from './base/table-shape.ts';
+import { findTargets, foreignKeysOf, type TargetContext } from './find-targets.ts';
+import { followParents } from './follow-parents.ts';
+import type { Journal, PartRange } from './merge/changes.ts';
+import { writeJournal } from './merge/journal.ts';
 import { merge } from './merge/merge.ts';
-import { countOutcomes, hasConflicts, writeConflicts } from './merge/report-outcomes.ts';
-import type { PartRange } from './merge/revert-rows.ts';
+import { listDoubts } from './merge/report-doubts.ts';
+import { countOutcomes, writeConflicts } from './merge/report-outcomes.ts';
+import { divide, dueParts, estimateBytes, isResumed, type Progress } from './progress.ts';
 import type { Recording } from './record/recording.ts';
-
-/** The rows have changed since the plan, and the user has not chosen to skip conflicts. */
-export class NewConflicts extends Permanent {}
 
 export interface UndoContext {
   readonly primary: Primary;
   readonly own: OwnGtids;
+  readonly log: MistakeLog;
   readonly recording: Recording;
-  /** Returns the DDL since the first mistake that is neither a mistake nor part of this undo. */
-  readonly findLaterDdl: () => Promise<readonly HistoryEntry[]>;
+  /** True if the recording is from the binary log, and so does not know which rows were orphans. */
+  readonly isFromLog: boolean;
+  /** True if another Job could restore the data from before the mistakes. */
+  readonly canRestore: boolean;
   /** The file in which the conflicting rows are kept for the user. */
   readonly conflictsFile: string;
 }
 
-const ALL: PartRange = { first: 1, last: 2 ** 31 - 1 };
+/** The write set of a transaction exceeds the group's limit. */
+const ER_WRITE_SET_EXCEEDS_LIMIT = 3231;
+const NO_PARTS: PartRange = { first: 0, last: 0 };
 
 export class Undo {
   readonly #context: UndoContext;
   readonly #definitions: Definitions;
+  readonly #aside: SetAside;
   readonly #journal: Journal;
-  /** The parts that no earlier run has committed. */
-  #due = ALL;
-  /** The number of parts, or undefined while all rows are to be committed at once. */
-  #parts: number | undefined;
+  #progress: Progress = { stage: 'whole' };
   /** The largest transaction that the group accepts, in bytes. */
   #limit = Number.POSITIVE_INFINITY;
 
-  private constructor(context: UndoContext, definitions: Definitions, journal: Journal) {
+  private constructor(context: UndoContext, { definitions, aside }: TargetContext, journal: Journal) {
     this.#context = context;
     this.#definitions = definitions;
+    this.#aside = aside;
     this.#journal = journal;
   }
 
+  /**
+   * Matches the recording with the primary's tables, and lists the changed rows. `context.log` must be up to
+   * date, so the caller must refresh it after a restore, during which more DDL may have run.
+   */
   static async prepare(context: UndoContext): Promise<Undo> {
-    const { primary, own, recording } = context;
-    const laterDdl = await context.findLaterDdl();
+    const { primary, own, recording, log } = context;
+    await primary.run((db) => followParents(db, recording, log.ddl));
     const definitions = new Definitions(recording, own);
     definitions.executed = await primary.executed();
-    const targets = await primary.run((db) => findTargets(db, recording, definitions, laterDdl));
-    const foreignKeys = await primary.run((db) => foreignKeysOf(db, recording, targets));
-    return new Undo(context, definitions, await writeJournal(recording, targets, foreignKeys));
+    const parts = {
+      recording,
+      definitions,
+      aside: new SetAside(recording, definitions, own, log),
+      ddl: log.ddl,
+    };
+    const targets = await primary.run((db) => findTargets(db, parts));
+    return new Undo(context, parts, {
+      ...(await writeJournal(recording, targets, foreignKeysOf(parts, targets))),
+      knowsOrphans: !context.isFromLog,
+    });
   }
 
-  /** Merges without locks or writes. */
+  /** Merges without locks or writes. Throws NeedsRestore if the plan needs more than the log has. */
   async plan(): Promise<UndoPlan> {
-    const { primary, own, conflictsFile } = this.#context;
+    const { primary, own, isFromLog, canRestore } = this.#context;
     const { executed } = this.#definitions;
-    const { workspace, steps, foreignKeys } = this.#journal;
-    // A standalone member ignores its limit, but a standby of it has one.
+    const journal = this.#journal;
+    // The limit is respected even on a standalone member, which does not enforce it, because that member may
+    // replicate to a standby that does.
     const limit = await primary.run((db) =>
       db.number('SELECT @@global.group_replication_transaction_size_limit'),
     );
     this.#limit = limit || Number.POSITIVE_INFINITY;
-    const bytes = await workspace.db.number('SELECT SUM(bytes) FROM changes');
-    const needsConsent = steps.flat().some(({ table }) => !table.isRecreated);
-    if (own.hasBegun(executed, 'whole')) this.#due = { first: 2, last: 1 };
+    const bytes = await estimateBytes(journal);
+    const needsConsent = journal.steps.flat().some(({ table }) => !table.isRecreated);
+    if (own.hasBegun(executed, 'whole')) this.#progress = { stage: 'finished' };
     else if (own.hasBegun(executed, 'parts') || bytes > this.#limit || !needsConsent) await this.#divide();
-    // A child must not be put back under another row that has its parent's key. So if an earlier run may have
-    // skipped parents, find out which of those in the committed parts are not as they were.
-    const committed = { first: 1, last: own.lastPartIn(executed) };
-    if (own.hasBegun(executed, 'skipping') && foreignKeys.length > 0)
-      await primary.run((db) => merge(this.#journal, db, committed, false));
-    await primary.run((db) => merge(this.#journal, db, this.#due, false));
-    await writeConflicts(this.#journal, this.#due, conflictsFile);
-    const result = await this.#result();
+    const due = dueParts(this.#progress);
+    // If an earlier run may have skipped conflicts, a parent may have stayed deleted while another row has
+    // its key. Its children must not be put back under that row. So merge the committed parts again, which
+    // marks such parents as blocked.
+    if (due && own.hasBegun(executed, 'skipping') && journal.foreignKeys.length > 0)
+      await primary.run((db) => merge(journal, db, { first: 1, last: due.first - 1 }, false));
+    const { lacksParents = false } =
+      (due && (await primary.run((db) => merge(journal, db, due, false)))) ?? {};
+    if (lacksParents && isFromLog && canRestore) throw new NeedsRestore(LACKS_PARENTS);
+    await this.#writeConflicts();
+    const result = await this.#result(false);
     const hasRows = result.tables.some(({ putBack, remove, change }) => putBack + remove + change > 0);
-    const isSplit = hasRows && needsConsent && this.#parts !== undefined;
+    const isSplit = hasRows && needsConsent && this.#progress.stage === 'parts';
     return {
       ...result,
-      hasWork: hasRows || !this.#definitions.isComplete,
+      notes: [...result.notes, ...this.#aside.notes, ...(lacksParents && isFromLog ? [MAY_BE_ORPHANS] : [])],
+      hasWork: hasRows || !this.#definitions.isComplete || this.#aside.hasObjectsLeft,
       ...(isSplit && { split: { bytes, limit: this.#limit } }),
     };
   }
 
   /** Throws Permanent if the answer lacks a consent that the plan needs. */
   async apply(plan: UndoPlan, answer: UndoAnswer): Promise<UndoResult> {
-    const { primary, recording, conflictsFile } = this.#context;
-    if (hasConflicts(plan.tables) && !answer.skipsConflicts) throw new NewConflicts('the plan has conflicts');
-    if (plan.split && !answer.splitsTransactions) throw new Permanent(NEEDS_SPLIT);
+    const { primary, recording, log } = this.#context;
+    assertConsented(plan, answer);
     // The user may have taken an hour to answer, so look again for what would have refused the plan.
-    const laterDdl = await this.#context.findLaterDdl();
-    await primary.run((db) => findTargets(db, recording, this.#definitions, laterDdl));
-    const foreignKeys = await primary.run((db) => foreignKeysOf(db, recording, this.#journal.tables));
-    if (JSON.stringify(foreignKeys) !== JSON.stringify(this.#journal.foreignKeys))
-      throw new Permanent('a foreign key has changed since the plan was made. Run the same command again');
-    await this.#definitions.run(primary, false);
+    await log.refresh();
+    const parts = { recording, definitions: this.#definitions, aside: this.#aside, ddl: log.ddl };
+    const targets = await primary.run((db) => findTargets(db, parts));
+    assertNothingNew(this.#aside.kept, plan.keptAside ?? []);
+    const namesOf = (tables: readonly Pick<Journal['tables'][number], 'shape'>[]): string =>
+      `${tables.map(({ shape }) => quoteTable(shape))}`;
+    if (
+      namesOf(targets) !== namesOf(this.#journal.tables) ||
+      textOf(foreignKeysOf(parts, this.#journal.tables)) !== textOf(this.#journal.foreignKeys)
+    )
+      throw new Permanent(
+        'a table has been renamed, or a foreign key has changed, since the plan was made. Run the same command again',
+      );
+    await this.#aside.freeNames(primary);
+    await this.#definitions.run(primary);
     try {
       await this.#applyRows(answer);
     } finally {
-      await writeConflicts(this.#journal, this.#due, conflictsFile);
+      await this.#writeConflicts();
     }
-    await this.#definitions.run(primary, true);
-    return this.#result();
+    await this.#aside.cutTies(primary);
+    await this.#definitions.run(primary, 'triggers');
+    await this.#aside.returnChildren(primary);
+    await this.#definitions.run(primary, 'rename');
+    // The application has gone on writing to the new tables until now.
+    const isRead =
+      this.#aside.kept.length === 0 ||
+      (await log.refresh().then(
+        () => true,
+        () => false,
+      ));
+    if (!isRead)
+      recording.notes.add(
+        'The log could not be read again, so the tables that are kept aside may have later writes.',
+      );
+    await this.#aside.moveObjects(primary);
+    await this.#definitions.run(primary, 'objects');
+    return this.#result(true);
   }
 
   async #applyRows(answer: UndoAnswer): Promise<void> {
     const { own, primary } = this.#context;
-    if (this.#parts === undefined && this.#due === ALL)
-      await this.#commit(own.gtid('whole', 1), ALL, answer).catch(async (error: unknown) => {
+    const commit = (gtid: string, parts: PartRange): Promise<void> =>
+      commitRows({ ...this.#context, journal: this.#journal }, gtid, parts, answer.skipsConflicts);
+    if (this.#progress.stage === 'whole')
+      await commit(own.gtid('whole', 1), { first: 1, last: 1 }).catch(async (error: unknown) => {
         // The size is only an estimate, so the group may still reject the transaction.
-        if (serverError(error) !== ER_RUN_HOOK) throw error;
+        if (![ER_RUN_HOOK, ER_WRITE_SET_EXCEEDS_LIMIT].includes(serverError(error) ?? 0)) throw error;
         // A primary that is leaving its group gives the same error, perhaps for a commit that the others
         // have.
         if (own.hasBegun(await primary.executed(), 'whole')) return;
         if (!answer.splitsTransactions) throw new Permanent(NEEDS_SPLIT);
         await this.#divide();
       });
-    if (answer.skipsConflicts && (this.#parts ?? 0) > 1)
+    const progress = this.#progress;
+    if (progress.stage !== 'parts') return;
+    if (answer.skipsConflicts && progress.count > 1)
       await primary.once(own.gtid('skipping', 1), commitNothing);
-    for (let part = this.#due.first; part <= (this.#parts ?? 0); part += 1) {
-      this.#journal.workspace.say(`transaction ${part} of ${this.#parts}`);
-      await this.#commit(own.gtid('parts', part), { first: part, last: part }, answer);
+    // The earlier run may have ended between a part and its barrier.
+    if (progress.committed > 0 && this.#journal.foreignKeys.some(restricts)) await sendBarrier(primary, own);
+    for (let part = progress.committed + 1; part <= progress.count; part += 1) {
+      this.#journal.workspace.say(`transaction ${part} of ${progress.count}`);
+      await commit(own.gtid('parts', part), { first: part, last: part });
     }
   }
 
-  #commit(gtid: string, parts: PartRange, { skipsConflicts }: UndoAnswer): Promise<void> {
-    const journal = this.#journal;
-    return this.#context.primary.transaction(gtid, async (db) => {
-      const tables = await merge(journal, db, parts, true);
-      if (!skipsConflicts && hasConflicts(await countOutcomes(journal, parts)))
-        throw new NewConflicts('clients have changed some of the rows since the plan was made');
-      for (const table of tables) await assertUnaltered(db, table);
-      await sendRows(journal, db, tables);
-      for (const table of tables) await assertMerged(journal.workspace, db, table);
-      await assertNoOrphans(journal, db, tables);
+  async #divide(): Promise<void> {
+    this.#progress = await divide(this.#journal, {
+      ...this.#context,
+      executed: this.#definitions.executed,
+      limit: this.#limit,
     });
   }
 
-  async #divide(): Promise<void> {
-    const { workspace, tables } = this.#journal;
-    const { own } = this.#context;
-    const { executed } = this.#definitions;
-    this.#parts = await divideIntoParts(this.#journal);
-    own.division = `${await workspace.db.run(`SELECT COUNT(*), SUM(CRC32(CONCAT(${ID}, ' ', part))) FROM changes`)}`;
-    this.#due = { ...ALL, first: own.lastPartIn(executed) + 1 };
-    if (own.hasBegun(executed, 'parts') && this.#due.first === 1)
-      throw new CannotUndo(
-        'columns or keys have changed since an earlier run committed parts of this undo, so it is unknown which rows those had. If that run did not finish, revert the change of the tables and run the same command',
-      );
-    const [[table] = []] = await workspace.db.run(
-      `SELECT MIN(tbl) FROM changes GROUP BY part HAVING SUM(bytes) > ${Math.min(this.#limit, Number.MAX_SAFE_INTEGER)}`,
-    );
-    const shape = table ? tables[Number(table)]?.shape : undefined;
-    if (shape)
-      throw new CannotUndo(
-        `rows of ${shownTable(shape)} can only be reverted together, and exceed group_replication_transaction_size_limit`,
-      );
+  #writeConflicts(): Promise<void> {
+    return writeConflicts(this.#journal, dueParts(this.#progress) ?? NO_PARTS, this.#context.conflictsFile);
   }
 
-  async #result(): Promise<UndoResult> {
-    const { primary, own, recording } = this.#context;
-    const tables: TableCounts[] = await countOutcomes(this.#journal, this.#due);
+  async #result(isApplied: boolean): Promise<UndoResult> {
+    const { primary, own, recording, log } = this.#context;
+    const journal = this.#journal;
+    const definitions = this.#definitions;
+    const due = dueParts(this.#progress);
+    const { tables, notes } = await countOutcomes(journal, due ?? NO_PARTS);
+    const doubts = due ? await primary.run((db) => listDoubts(journal, db, due)) : [];
+    const isThere = isApplied || (definitions.isComplete && !due);
+    const advice = await primary.run((db) =>
+      adviseUser({ primary: db, recording, journal, ddl: log.ddl, isApplied: isThere }),
+    );
     const unmet = recording.unmetExclusions.map(({ database: schema, table: name }) =>
       shownTable({ schema, name }),
     );
     return {
       tables,
-      objects: this.#definitions.isComplete && this.#due.first > 1 ? [] : this.#definitions.descriptions,
-      statements: [...recording.statements.toReversed(), ...this.#definitions.statementsForUser],
+      objects:
+        definitions.isComplete && isResumed(this.#progress) && !isApplied ? [] : definitions.descriptions,
+      ...(this.#aside.kept.length > 0 && { keptAside: this.#aside.kept }),
+      statements: [...advice.statements, ...definitions.statementsForUser],
       notes: [
-        ...this.#definitions.notes,
+        ...[
+          ...notes,
+          ...doubts,
+          ...advice.notes,
+          ...recording.notes,
+          ...definitions.notes,
+          ...this.#aside.notesOnNames,
+        ],
         ...unmet.map((name) => `${name} is excluded, but the transactions have not changed it.`),
-        ...(this.#due.first > 1
+        ...(isResumed(this.#progress)
           ? ['The counts and conflicts leave out what an earlier run has committed.']
           : []),
       ],
@@ -189,5 +238,10 @@ export class Undo {
   }
 }
 
-const NEEDS_SPLIT =
-  'the rows do not fit one transaction of the group. To commit them in parts, pass --split-transactions';
+const MAY_BE_ORPHANS =
+  'Without a backup from before the mistake, the undo cannot tell whether those rows lacked their parents then too.';
+const LACKS_PARENTS =
+  'a row lacks its parent now, and the log does not say whether it had one at the mistake';
+
+/** Returns a text that is the same for the same keys in any order. */
+const textOf = (keys: readonly ForeignKey[]): string => `${keys.map((key) => JSON.stringify(key)).sort()}`;

@@ -109,8 +109,8 @@ async function throughput(pods: readonly Pod[], { rows, turns, seconds }: Plan) 
     );
   async function rateWith(settings: object): Promise<number> {
     await pods[0]?.setRowComparison(JSON.stringify(settings));
-    // The agent reads its settings every five seconds, and then first spends the time that it has saved.
-    await run(Math.min(seconds, 8));
+    // The agent reads its settings within five seconds, and then first spends three seconds of saved time.
+    await run(Math.min(seconds, 10));
     return run(seconds);
   }
   const ratios: number[] = [];

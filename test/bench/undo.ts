@@ -19,11 +19,13 @@ updates another row of the table every 50 ms. Prints a line of JSON for each num
 
   --megabytes N   the size of the table (2000)
   --rows N,…      the rows that the mistake changes (100000,1000000)
+  --restore       let the undo get the old rows from a restore, and not from the binary log
   --help          this text`;
 
 const OPTIONS = {
   megabytes: { type: 'string', default: '2000' },
   rows: { type: 'string', default: '100000,1000000' },
+  restore: { type: 'boolean', default: false },
 } as const;
 
 const ROWS_PER_MEGABYTE = 2_000;
@@ -54,7 +56,7 @@ async function secondsOf(work: () => Promise<unknown>): Promise<number> {
   return (performance.now() - began) / 1_000;
 }
 
-async function measure(scene: Scene, total: number, rows: number): Promise<object> {
+async function measure(scene: Scene, total: number, rows: number, run: 'undo' | 'undo-log'): Promise<object> {
   const isChanged = `id > 0 AND id % ${Math.floor((total - 1) / rows)} = 0`;
   // The mistake may exceed the group's limit, as it would on a larger server.
   const limit = (value: string) => `SET GLOBAL group_replication_transaction_size_limit = ${value}`;
@@ -84,7 +86,7 @@ async function measure(scene: Scene, total: number, rows: number): Promise<objec
         await secondsOf(() => client.query('UPDATE app.t SET n = n + 1 WHERE id = 0')),
       );
   })();
-  await using job = await scene.undo([mistake]);
+  await using job = await scene.undo([mistake], { run });
   const planSeconds = await secondsOf(() => job.plan(LONG_SECONDS));
   const applySeconds = await secondsOf(() => job.confirm({ splitsTransactions: true }, LONG_SECONDS));
   isOver = true;
@@ -123,7 +125,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   await scene.sql('FLUSH BINARY LOGS', 'DO SLEEP(1)', 'PURGE BINARY LOGS BEFORE NOW()');
   for (const rows of sizes) {
     await scene.backUp();
-    const figures = await measure(scene, total, rows);
+    const figures = await measure(scene, total, rows, values.restore ? 'undo' : 'undo-log');
     console.log(
       JSON.stringify(figures, (_, value) => (typeof value === 'number' ? Number(value.toFixed(2)) : value)),
     );

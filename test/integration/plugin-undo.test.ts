@@ -31,14 +31,14 @@ const plan: UndoPlan = {
 const conflicting: UndoPlan = { ...plan, tables: [{ ...orders, conflicts: { changed: 1 } }] };
 const result = { ...plan, committed: OWN };
 const ROWS = '{"database":"shop","key":{"id":"1"}}\n';
-const PLAIN = { skipsConflicts: false, splitsTransactions: false };
+const PLAIN = { skipsConflicts: false, splitsTransactions: false, setsAside: false };
 
 const until = (what: string, holds: () => boolean) => eventually(what, 60, async () => holds());
 
 describe('kubectl mysql undo', { skip: requiresKubectl(), concurrency: 2 }, () => {
-  test('kubectl mysql undo --yes waits for the archive, answers the plan, prints how to undo it in turn, records an Event and deletes its Job', async (context) => {
+  test('kubectl mysql undo --restore --yes waits for the archive, answers the plan, prints how to undo it in turn, records an Event and deletes its Job', async (context) => {
     const at = await anUndoStage(context, { start: [{ plan }], afterAnswer: [{ result }] });
-    const run = at.undo(`${UUID}:10`, '--yes');
+    const run = at.undo(`${UUID}:10`, '--restore', '--yes');
     await until('it asks again', () => at.requests.filter((one) => one.includes('/cronjobs/')).length > 2);
     assert.deepEqual(at.jobs(), []);
     at.archiveUpTo(10);
@@ -50,6 +50,32 @@ describe('kubectl mysql undo', { skip: requiresKubectl(), concurrency: 2 }, () =
       at.events().map((one) => [textAt(one, 'involvedObject', 'uid'), one.message]),
       [[uidOf(at.stage.live('Mysql')), `${UUID}:5:10 was undone by ${OWN}.`]],
     );
+  });
+
+  test('kubectl mysql undo reads the log without waiting for the archive, and restores only when its Job says that it must', async (context) => {
+    const at = await anUndoStage(context, {
+      start: [{ error: 'of a cascade', needs: { job: 'restore' } }],
+      afterAnswer: [{ result }],
+    });
+    const run = at.undo(`${UUID}:10`, '--yes');
+    await until('it waits for the archive', () => at.requests.some((one) => one.includes('/cronjobs/')));
+    assert.deepEqual(
+      [at.requests.filter((one) => /^POST .*\/jobs/.test(one)).length > 0, at.jobs()],
+      [true, []],
+    );
+    at.script.start = [];
+    at.archiveUpTo(10);
+    const lines = await eventually('the second Job has a pod', 60, async () => {
+      const [job] = at.jobs();
+      const pod = job && (await at.runningPod());
+      return pod !== undefined && at.linesOf(pod).length === 0 && at.linesOf(pod);
+    });
+    assert.match(
+      JSON.stringify(at.jobs()),
+      /backup.cjs","undo"\].*"UNDO_RESTORE_REASON","value":"of a cascade"/,
+    );
+    lines.push({ plan });
+    await exits(0, run, /The undo is complete[\s\S]*needs a restore, because of a cascade/);
   });
 
   test('without a terminal and without --yes, kubectl mysql undo prints the plan, answers nothing and names the flag', async (context) => {
@@ -88,7 +114,7 @@ describe('kubectl mysql undo', { skip: requiresKubectl(), concurrency: 2 }, () =
     const { stdout } = await exits(0, run, /No Event records this undo: you may not/);
     const expected = { outcome: 'Undone', gtids: `${UUID}:5`, excluded: [], committed: OWN };
     assert.deepEqual(JSON.parse(`${stdout}`), { ...expected, plan: split, result });
-    assert.deepEqual(at.answers, [{ skipsConflicts: true, splitsTransactions: true }]);
+    assert.deepEqual(at.answers, [{ ...PLAIN, skipsConflicts: true, splitsTransactions: true }]);
   });
 
   test('the reconciler and the resync ignore the Job of kubectl mysql undo, and Ctrl-C before the answer deletes it', async (context) => {

@@ -152,6 +152,12 @@ export const settingsHelp = (): string =>
     ['ADOPT', 'fetch, report: "verify" for backup verification'],
     ['HISTORY_QUERY', 'history: the filters and the limit, as JSON like {"limit":50}'],
     ['UNDO_REQUEST', 'undo: the GTID set to revert and the excluded tables, as JSON'],
+    ['UNDO_RESTORE_REASON', 'undo: why the old rows are restored, as a clause for the plan'],
+    ['UNDO_VOLUME_BYTES', 'undo-log: the size of VOLUME (unlimited)'],
+    [
+      'UNDO_RESTORABLE_FROM',
+      'undo-log: the time from which another Job could restore, or "never" (any time)',
+    ],
     ['PRIMARY', 'undo: host:port of the Service that wakes the Mysql if none of DONORS answers'],
     ['PROGRESS_PORT', `fetch: port on which GET / reports progress (${PROGRESS_PORT})`],
     ['VOLUME', 'the volume that the containers share (/var/lib/mysql)'],

@@ -22,9 +22,9 @@ test('the output of `kubectl mysql history` escapes control characters in names,
     isTruncated: true,
   });
   assert.deepEqual(lines, [
-    'TIME                   GTID   SIZE     CHANGES',
-    '2026-12-17T12:00:00Z   a:2    200 B    DROP TABLE 商.a\\u000a\\u001b[2J\\u202e',
-    '2026-12-17T11:00:00Z   a:1*   2.0 MB   none (not in the present data)',
+    'TIME                   GTID   SIZE     SESSION   ROWS   CHANGES',
+    '2026-12-17T12:00:00Z   a:2    200 B    -         -      DROP TABLE 商.a\\u000a\\u001b[2J\\u202e',
+    '2026-12-17T11:00:00Z   a:1*   2.0 MB   -         -      none (not in the present data)',
     '',
     '* Another transaction may have this GTID too. Restore with --at and a time just before it, not with --before.',
     'Searched the bucket from ten to noon.',
@@ -39,7 +39,7 @@ test('the output of `kubectl mysql history` shows what an ALTER TABLE does, the 
     const changes = details.map((one) => ({ kind: 'ddl', verb, database: 'a', table: 't', ...one }) as const);
     const transactions = [{ time: 'noon', gtid: 'a:1', bytes: 1, changes }];
     return formatListing({ transactions, covered: [], gaps: [], isTruncated: false })[1]?.replace(
-      /.*1 B +/,
+      /.*1 B +- +- +/,
       '',
     );
   };
@@ -61,4 +61,16 @@ test('the output of `kubectl mysql history` shows what an ALTER TABLE does, the 
     'RENAME TABLE a.t TO a.old, RENAME TABLE a.new TO a.t',
   );
   assert.equal(shown('CREATE TRIGGER', { object: 'audit' }), 'CREATE TRIGGER audit ON a.t');
+});
+
+test('the output of `kubectl mysql history` shows the session, the rows and the changed columns, and marks an undo', () => {
+  const changes = [
+    { kind: 'update', database: 'a', table: 't', rows: 60, columns: ['price', '@4'] },
+    { kind: 'insert', database: 'a', table: 'log', rows: 2 },
+  ] as const;
+  const transactions = [{ time: 'noon', gtid: 'a:1', bytes: 1, session: 812, changes, isUndo: true }];
+  assert.equal(
+    formatListing({ transactions, covered: [], gaps: [], isTruncated: false })[1],
+    'noon   a:1    1 B    812       62     undo: update a.t (price, @4), insert a.log',
+  );
 });

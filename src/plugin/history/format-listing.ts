@@ -18,9 +18,10 @@ function alterationsOf({ alterations = [], renamedTo, renamedColumns = [] }: Cha
 }
 
 function describeChange(change: Change): string {
-  const { kind, verb, table: name, object, alterations, renamedTo } = change;
+  const { kind, verb, table: name, object, alterations, renamedTo, columns } = change;
   const words = [verb ?? kind, name && object && `${object} ON`, nameOf(change)];
   if (alterations) words.push(`(${alterationsOf(change).join(', ')})`);
+  else if (columns) words.push(`(${columns.join(', ')})`);
   else if (renamedTo) words.push('TO', nameOf(renamedTo));
   return words.filter(Boolean).join(' ');
 }
@@ -45,17 +46,31 @@ function howToSeeOlder(transactions: readonly HistoryEntry[]): string {
   return `The list stops at --limit ${transactions.length}. For older transactions, raise it, or ${other}`;
 }
 
+const rowsIn = (changes: readonly Change[]): string =>
+  String(changes.reduce((sum, { rows = 0 }) => sum + rows, 0) || '-');
+
 /** The changes come last, because their width varies with the number and the script of the names. */
-const rowOf = ({ time, gtid, bytes, changes, isAmbiguous, isAbandoned }: HistoryEntry): string[] => [
+const rowOf = ({
+  time,
+  gtid,
+  bytes,
+  session,
+  changes,
+  isUndo,
+  isAmbiguous,
+  isAbandoned,
+}: HistoryEntry): string[] => [
   time,
   // The mark touches the GTID, so that `restore --before` refuses a copy of this column.
   isAmbiguous ? `${gtid}*` : gtid,
   bytes < 1_000 ? `${bytes} B` : formatBytes(bytes),
-  describeChanges(changes) + (isAbandoned ? ' (not in the present data)' : ''),
+  String(session ?? '-'),
+  rowsIn(changes),
+  (isUndo ? 'undo: ' : '') + describeChanges(changes) + (isAbandoned ? ' (not in the present data)' : ''),
 ];
 
 export function formatListing({ transactions, covered, gaps, notes = [], isTruncated }: History): string[] {
-  const rows = [['TIME', 'GTID', 'SIZE', 'CHANGES'], ...transactions.map(rowOf)];
+  const rows = [['TIME', 'GTID', 'SIZE', 'SESSION', 'ROWS', 'CHANGES'], ...transactions.map(rowOf)];
   return [
     ...(transactions.length > 0 ? table(rows).split('\n') : ['No matching transaction was found.']),
     '',

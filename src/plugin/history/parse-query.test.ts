@@ -27,6 +27,19 @@ test('the flags of `kubectl mysql history` become a query with absolute times', 
   assert.equal(parseQuery({ since: '99999999999d' }, NOW).since, '1970-01-01T00:00:00.000000Z');
 });
 
+test('`kubectl mysql history` takes a table with its database as undo does, and sessions and columns', () => {
+  const flags = {
+    table: ['app.orders', 'app.`log.2026`', 'items'],
+    session: ['7,8', '9'],
+    column: ['price'],
+  };
+  assert.deepEqual(parseQuery(flags, NOW), {
+    ...{ database: 'app', tables: ['orders', 'log.2026', 'items'] },
+    ...{ columns: ['price'], sessions: [7, 8, 9], limit: 50 },
+  });
+  assert.deepEqual(parseQuery({ database: ['app'], table: ['app.t'] }, NOW).tables, ['app.t', 't']);
+});
+
 test('`kubectl mysql history` refuses an invalid flag instead of returning an empty list', () => {
   const cases: readonly (readonly [HistoryFlags, RegExp])[] = [
     ...['', '2', '-2h', '1w', '2026-12-17'].map((since) => [{ since }, /takes a duration/] as const),
@@ -37,7 +50,11 @@ test('`kubectl mysql history` refuses an invalid flag instead of returning an em
     [{ since: '1h', until: '2h' }, /after its end/],
     [{ 'since-time': '2026-12-17T13:00:00Z' }, /after its end/],
     [{ kind: ['drop'] }, /are ddl/],
-    [{ table: ['app.orders'] }, /with --database/],
+    [{ table: ['a.b.c'] }, /in backquotes/],
+    [{ table: ['app.orders', 'shop.orders'] }, /of one database/],
+    [{ session: ['abc'] }, /column SESSION/],
+    [{ column: [''] }, /name of a column/],
+    [{ column: ['price'], kind: ['delete'] }, /only updates/],
     [{ table: [''] }, /name of a table/],
   ];
   for (const [flags, message] of cases) assert.throws(() => parseQuery(flags, NOW), message);

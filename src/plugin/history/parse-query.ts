@@ -3,9 +3,10 @@ import { CHANGE_KINDS, type ChangeKind, type HistoryQuery, MAX_LIMIT } from '../
 import { microsOf, microTimestamp } from '../../api/timestamp.ts';
 import { quantity } from '../../kubernetes/quantity.ts';
 import { CommandError } from '../client/kubectl.ts';
+import { parseQualifiedTable } from '../client/parse-table-name.ts';
 
 type SingleFlag = 'since' | 'since-time' | 'until' | 'until-time' | 'min-size' | 'limit';
-type RepeatedFlag = 'database' | 'table' | 'kind';
+type RepeatedFlag = 'database' | 'table' | 'kind' | 'column' | 'session';
 export type HistoryFlags = Readonly<
   Partial<Record<SingleFlag, string> & Record<RepeatedFlag, readonly string[]>>
 >;
@@ -34,22 +35,49 @@ export function parseQuery(flags: HistoryFlags, now: Date): HistoryQuery {
     throw new CommandError(
       `the period begins at ${microTimestamp(since)}, after its end at ${microTimestamp(until ?? nowMicros)}: check the order of the times and their time zone`,
     );
-  const { database: [database] = [], table: tables, kind, 'min-size': size, limit } = flags;
-  if (tables?.includes('')) throw new CommandError('--table takes the name of a table');
-  const qualified = tables?.find((table) => table.includes('.'));
-  if (qualified && !database)
-    throw new CommandError(
-      `--table ${qualified} has a dot: name the database with --database, and only the table with --table`,
-    );
+  const { kind, column: columns, session, 'min-size': size, limit } = flags;
+  const kinds = kind?.flatMap((list) => list.split(',')).map(kindOf);
+  if (columns?.includes('')) throw new CommandError('--column takes the name of a column');
+  if (columns && kinds && !kinds.includes('update'))
+    throw new CommandError('--column finds only updates: leave out --kind');
   return {
     ...(since !== undefined && { since: microTimestamp(since) }),
     ...(until !== undefined && { until: microTimestamp(until) }),
-    ...(database && { database }),
-    ...(tables && { tables }),
-    ...(kind && { kinds: kind.flatMap((list) => list.split(',')).map(kindOf) }),
+    ...tablesOf(flags),
+    ...(kinds && { kinds }),
+    ...(columns && { columns }),
+    ...(session && { sessions: session.flatMap((list) => list.split(',')).map(sessionOf) }),
     ...(size !== undefined && { minBytes: bytesOf(size) }),
     limit: limit === undefined ? DEFAULT_LIMIT : limitOf(limit),
   };
+}
+
+function tablesOf({
+  database: [given] = [],
+  table: names,
+}: HistoryFlags): Pick<HistoryQuery, 'database' | 'tables'> {
+  if (names?.includes('')) throw new CommandError('--table takes the name of a table');
+  let database = given;
+  const tables = names?.flatMap((name) => {
+    const qualified = parseQualifiedTable(name);
+    // With --database, a dot may be part of the table's own name.
+    if (given) return qualified?.database === given ? [name, qualified.table] : name;
+    if (!name.includes('.')) return name;
+    if (!qualified)
+      throw new CommandError(
+        `--table takes TABLE or DATABASE.TABLE, not "${name}". Put a name with a dot in backquotes, as in 'shop.\`log.2026\`'`,
+      );
+    database ??= qualified.database;
+    if (database !== qualified.database)
+      throw new CommandError('--table takes tables of one database: search each database by itself');
+    return qualified.table;
+  });
+  return { ...(database && { database }), ...(tables && { tables }) };
+}
+
+function sessionOf(text: string): number {
+  if (/^\d{1,10}$/.test(text)) return Number(text);
+  throw new CommandError(`--session takes a number from the column SESSION, not "${text}"`);
 }
 
 /** Returns one end of the period in microseconds since 1970, or undefined if it is open. */

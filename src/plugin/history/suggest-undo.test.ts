@@ -101,7 +101,7 @@ test('`kubectl mysql history` suggests an undo for a dropped column, and for an 
 test('`kubectl mysql history` says where the recovery window begins if only some of the transactions are in it', () => {
   assert.match(
     suggestionFor({}, {}, { entries: [{}, { time: '2026-11-01T00:00:00.000000Z' }] }).join(),
-    /undo db GTID.*out of reach, because the recovery window begins at 2026-12-01/,
+    /undo db GTID.*out of reach of a restore, because the recovery window begins at 2026-12-01/,
   );
 });
 
@@ -110,14 +110,18 @@ test('`kubectl mysql history` omits the table name from the explanation around i
   assert.doesNotMatch(lines.filter((line) => !line.startsWith('  ')).join(), /[$`'"]/);
 });
 
-test('the output of `kubectl mysql history` suggests neither an undo nor a restore, and says why, when no backup or archived binlog can reach the transaction', () => {
+test('the output of `kubectl mysql history` suggests an undo only for row changes, and no restore, when no backup or archived binlog can reach the transaction', () => {
   for (const [fields, why] of [
     [{ spec: {} }, /no spec.backup/],
     [{ spec: { backup: { ...backup, continuous: false } } }, /not archived/],
     [{ status: {} }, /no backup yet/],
     [windowFrom('2026-12-18T00:00:00Z'), /window begins/],
   ] as const) {
-    const text = suggestionFor({}, fields).join('\n');
+    assert.match(
+      suggestionFor({}, fields).join(),
+      /kubectl mysql undo db .*only if the binary log has all old values/,
+    );
+    const text = suggestionFor({ kind: 'ddl', verb: 'DROP TABLE' }, fields).join('\n');
     assert.match(text, why);
     assert.doesNotMatch(text, /kubectl/);
   }

@@ -23,8 +23,14 @@ export function suggestUndo({ transactions, isTruncated }: History, source: Sour
   const only = transactions.length === 1 && !isTruncated ? first : undefined;
   const restorable = listed.filter((one) => !obstacleToRestore(one, source));
   const obstacle = listed.map((one) => obstacleToRestore(one, source)).find(Boolean);
-  // An undo reads the old rows from a restore, so whatever prevents a restore prevents both.
-  if (restorable.length === 0) return ['', `Neither an undo nor a restore is possible: ${obstacle}.`];
+  if (restorable.length === 0)
+    return listed.some((one) => isOnlyRows(one) && !obstacleToUndo(one, source))
+      ? [
+          '',
+          ...undoAdvice(only, source),
+          `That works only if the binary log has all old values. No restore is possible: ${obstacle}.`,
+        ]
+      : ['', `Neither an undo nor a restore is possible: ${obstacle}.`];
   const obstacles = restorable.map((one) => obstacleToUndo(one, source));
   const canUndo = obstacles.includes(undefined);
   const { name } = source.mysql.metadata;
@@ -34,7 +40,7 @@ export function suggestUndo({ transactions, isTruncated }: History, source: Sour
       ? undoAdvice(only, source)
       : [`An undo is not possible: ${[...new Set(obstacles)].join('; ')}.`]),
     ...restoreAdvice(only, restorable, canUndo, source),
-    ...(obstacle ? [`Older transactions are out of reach, because ${obstacle}.`] : []),
+    ...(obstacle ? [`Older transactions are out of reach of a restore, because ${obstacle}.`] : []),
     ...(source.manifest
       ? [
           `The recovery window of the deleted ${name} is unknown. A restore needs a backup from before its target.`,
@@ -42,6 +48,9 @@ export function suggestUndo({ transactions, isTruncated }: History, source: Sour
       : []),
   ];
 }
+
+const isOnlyRows = ({ changes }: HistoryEntry): boolean =>
+  changes.every((one) => mistakeKindOf(one) === 'rows');
 
 const undoAdvice = (only: HistoryEntry | undefined, source: Source): string[] => [
   only

@@ -3,12 +3,13 @@ import { test } from 'node:test';
 import { aMysql } from '../../../test/support/settings.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import type { UndoRequest } from '../../api/undo.ts';
-import { undoJob } from './build-job.ts';
+import { type JobWork, undoJob } from './build-job.ts';
 
 const mysql = aMysql({ size: 2, backup: { store: { bucket: 'backups' } } });
 const request = { gtids: 'a:5', excluded: [{ database: 'shop', table: '$(HOME)$$' }] };
-const jobOf = (of: Mysql, asked: UndoRequest = request, isDryRun = false) =>
-  undoJob(of, [], { image: 'operator:1' }, asked, isDryRun);
+const RESTORE: JobWork = { job: 'restore', why: 'of $(HOME)' };
+const jobOf = (of: Mysql, asked: UndoRequest = request, isDryRun = false, work: JobWork = RESTORE) =>
+  undoJob(of, [], { image: 'operator:1' }, asked, { isDryRun, work });
 
 test('the Job of an undo runs its program beside a private server, with the request, the members, the bucket and their certificate', () => {
   const { backoffLimit, podFailurePolicy, template } = jobOf(mysql).spec ?? assert.fail();
@@ -24,6 +25,7 @@ test('the Job of an undo runs its program beside a private server, with the requ
     [JSON.parse(`${env.UNDO_REQUEST}`), env.DONORS, env.PRIMARY, env.STORE_BUCKET],
     [request, 'db-0.db-nodes.shop.svc:3306,db-1.db-nodes.shop.svc:3306', 'db.shop.svc:3306', 'backups'],
   );
+  assert.equal(env.UNDO_RESTORE_REASON, 'of $$(HOME)');
   assert.ok(undo?.volumeMounts?.some(({ name }) => name === 'trust'));
 });
 
@@ -40,11 +42,40 @@ test('the name of the Job of an undo depends only on the request, differs for a 
   for (const one of [name, dry]) assert.match(`${one}`, /^[a-z\d-]{1,63}$/);
 });
 
-test("the scratch volume of an undo has the size of a verification's, plus twice that of the data", () => {
+test("the scratch volume of an undo that restores has the size of a verification's, plus twice that of the data", () => {
   const sizeFor = (dataBytes?: number) =>
     jobOf({ ...mysql, status: { backup: { lastSuccessfulBackup: { dataBytes } } } } as Mysql).spec?.template
       .spec?.volumes?.[0]?.ephemeral?.volumeClaimTemplate?.spec.resources?.requests?.storage;
   assert.deepEqual([sizeFor(3 * 2 ** 30), sizeFor()], ['16Gi', '20Gi']);
+});
+
+test('the Job that reads the log has the name of the one that restores, and a volume that does not grow with the data', () => {
+  const large = {
+    ...mysql,
+    spec: { ...mysql.spec, storage: { ...mysql.spec.storage, size: '2Ti' } },
+  } as Mysql;
+  const described = (work: JobWork) => {
+    const { metadata, spec } = jobOf(large, request, false, work);
+    const { containers: [undo] = [], volumes: [data] = [] } = spec?.template.spec ?? {};
+    const env = Object.fromEntries(undo?.env?.map(({ name, value }) => [name, value]) ?? []);
+    const size = data?.ephemeral?.volumeClaimTemplate?.spec.resources?.requests?.storage;
+    return [
+      metadata.name,
+      undo?.command?.at(-1),
+      size,
+      Number(env.UNDO_VOLUME_BYTES) / 2 ** 30,
+      env.UNDO_RESTORABLE_FROM,
+    ];
+  };
+  const { name } = jobOf(large).metadata;
+  assert.deepEqual(described({ job: 'log' }), [name, 'undo-log', '4Gi', 4, 'never']);
+  assert.deepEqual(described({ job: 'log', volumeBytes: 6.5 * 2 ** 30 }), [
+    name,
+    'undo-log',
+    '7Gi',
+    7,
+    'never',
+  ]);
 });
 
 test('the Job of an undo is deleted with its Mysql', () => {

@@ -1,4 +1,4 @@
-/** Builds the Job of an undo, which restores the data as a verification does, beside a private server. */
+/** Builds the Jobs of an undo, whose program runs beside a private server. */
 import { randomBytes } from 'node:crypto';
 import type { Job } from 'kubernetes-types/batch/v1.d.ts';
 import type { EnvVar, Pod } from 'kubernetes-types/core/v1.d.ts';
@@ -15,9 +15,19 @@ import { canPresentCertificate } from '../../mysql/member-from-pod.ts';
 import type { Installation } from '../job/find-installation.ts';
 import { jsonForEnv, NODE_OPTIONS, pluginJob } from '../job/manifest.ts';
 import { addressesOf } from '../job/members.ts';
+import { obstacleToRestore } from './find-obstacle.ts';
 
 export const CONTAINER = 'undo';
 const GIB = 2 ** 30;
+/**
+ * The size of the first Job's volume. It suffices for any one transaction that a group accepts by default.
+ */
+const LOG_VOLUME_BYTES = 4 * GIB;
+
+/** How a Job gets the old rows. `why` is a clause for the plan. */
+export type JobWork =
+  | { readonly job: 'log'; readonly volumeBytes?: number }
+  | { readonly job: 'restore'; readonly why: string };
 
 /** Returns the same name whenever a command is repeated. It has at most 56 characters. */
 export const undoName = ({ metadata }: Mysql, request: UndoRequest): string =>
@@ -32,19 +42,31 @@ export function undoJob(
   members: readonly Live<Pod>[],
   { image, defaults, proxy = [] }: Installation,
   request: UndoRequest,
-  isDryRun: boolean,
+  { isDryRun, work }: { readonly isDryRun: boolean; readonly work: JobWork },
 ): Named<Job> {
   const { name, namespace } = mysql.metadata;
   const { store, encryptionSecret } = mysql.spec.backup ?? {};
+  const restorableFrom = obstacleToRestore(mysql)
+    ? undefined
+    : mysql.status?.backup?.firstRecoverabilityPoint;
+  const bytes = volumeBytes(mysql, work);
   const env: EnvVar[] = [
     { name: 'UNDO_REQUEST', value: jsonForEnv(request) },
+    ...(work.job === 'restore'
+      ? // The kubelet would expand `$(NAME)`, and turns `$$` into one dollar sign.
+        [{ name: 'UNDO_RESTORE_REASON', value: work.why.replaceAll('$', () => '$$') }]
+      : [
+          { name: 'UNDO_VOLUME_BYTES', value: String(bytes) },
+          { name: 'UNDO_RESTORABLE_FROM', value: restorableFrom ?? 'never' },
+        ]),
     { name: 'DONORS', value: addressesOf(mysql, members) },
     { name: 'PRIMARY', value: `${primaryServiceName(name)}.${namespace}.svc:${SQL_PORT}` },
     { name: 'NODE_OPTIONS', value: NODE_OPTIONS },
     ...proxy,
   ];
-  const steps = [{ name: CONTAINER, of: 'operator', run: 'undo', withServer: true, env }] as const;
-  const data = scratchVolume(mysql, volumeSize(mysql));
+  const run = work.job === 'log' ? 'undo-log' : 'undo';
+  const steps = [{ name: CONTAINER, of: 'operator', run, withServer: true, env }] as const;
+  const data = scratchVolume(mysql, `${bytes / GIB}Gi`);
   const plain = jobTemplate(
     { mysql, kind: 'undo', image, defaults, steps, data, store, encryptionSecret },
     0,
@@ -60,11 +82,15 @@ export function undoJob(
 }
 
 /**
- * Returns the size of a verification's volume, plus room for the old and the new values of every row. If the
- * size of the data is unknown, they are taken to fill half of that volume.
+ * Returns the size of the Job's volume, in whole GiB. A restore needs that of a verification, plus room for
+ * the old and the new values of every row. If the size of the data is unknown, they are taken to fill half of
+ * a verification's volume.
  */
-function volumeSize(mysql: Mysql): string {
+function volumeBytes(mysql: Mysql, work: JobWork): number {
   const restore = bytesOf(scratchSize(mysql));
   const data = mysql.status?.backup?.lastSuccessfulBackup?.dataBytes ?? restore / 2;
-  return `${Math.ceil((restore + 2 * data) / GIB)}Gi`;
+  const forRestore = restore + 2 * data;
+  // A quota that is made for a small Mysql may have no room for the usual volume.
+  const forLog = Math.max(2 * GIB, Math.min(LOG_VOLUME_BYTES, forRestore));
+  return Math.ceil((work.job === 'restore' ? forRestore : (work.volumeBytes ?? forLog)) / GIB) * GIB;
 }

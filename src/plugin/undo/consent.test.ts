@@ -6,7 +6,7 @@ import type { UndoPlan } from '../../api/undo.ts';
 import { askYesOrNo } from './ask-on-terminal.ts';
 import { Consent } from './consent.ts';
 
-const NONE = { isConfirmed: false, skipsConflicts: false, splitsTransactions: false };
+const NONE = { isConfirmed: false, skipsConflicts: false, splitsTransactions: false, setsAside: false };
 const plan: UndoPlan = { tables: [], objects: [], statements: [], notes: [], committed: '', hasWork: true };
 const split = { ...plan, split: { bytes: 2, limit: 1 } };
 
@@ -15,7 +15,7 @@ test('a confirmed undo asks nothing about the plan of a new pod, except for a co
   const consent = new Consent(NONE, async (question) => asked.push(question) > 0);
   for (const one of [plan, plan, split, split]) assert.equal(await consent.obtain(one), true);
   assert.deepEqual(asked, ['Carry out this plan?', 'Commit the rows in several transactions?']);
-  assert.deepEqual(consent.answer, { skipsConflicts: false, splitsTransactions: true });
+  assert.deepEqual(consent.answer, { skipsConflicts: false, splitsTransactions: true, setsAside: false });
 });
 
 test('an undo has no consent after a no, and --yes alone does not allow it to split its transaction', async () => {
@@ -44,4 +44,20 @@ test("Ctrl-C ends an undo's question without an answer", async () => {
   await once(output, 'data');
   interruption.abort(new Error('interrupted'));
   await assert.rejects(answer, /interrupted/);
+});
+
+test('--yes does not allow an undo to move a live table', async () => {
+  const keptAside = [{ kind: 'table', database: 'app', name: 't', keptAs: '_undo_t' }] as const;
+  const plan = {
+    tables: [],
+    objects: [],
+    statements: [],
+    notes: [],
+    committed: '',
+    hasWork: true,
+    keptAside,
+  };
+  const confirmed = { ...NONE, isConfirmed: true };
+  assert.deepEqual(new Consent(confirmed, undefined).lacking(plan), ['setsAside']);
+  assert.equal(await new Consent({ ...confirmed, setsAside: true }, undefined).obtain(plan), true);
 });

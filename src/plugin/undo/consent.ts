@@ -20,8 +20,8 @@ export class Consent {
   }
 
   get answer(): UndoAnswer {
-    const { skipsConflicts, splitsTransactions } = this.#given;
-    return { skipsConflicts, splitsTransactions };
+    const { skipsConflicts, splitsTransactions, setsAside } = this.#given;
+    return { skipsConflicts, splitsTransactions, setsAside };
   }
 
   /** Returns the consents that the plan needs and that are not given, in the order in which to ask. */
@@ -29,6 +29,7 @@ export class Consent {
     const needed = [
       ...(countConflicts(plan) > 0 ? (['skipsConflicts'] as const) : []),
       ...(plan.split ? (['splitsTransactions'] as const) : []),
+      ...(plan.hasWork && plan.keptAside?.length ? (['setsAside'] as const) : []),
       ...(plan.hasWork ? (['isConfirmed'] as const) : []),
     ];
     return needed.filter((one) => !this.#given[one]);
@@ -44,6 +45,7 @@ export class Consent {
     const questions = {
       skipsConflicts: `Skip ${countWithNoun(countConflicts(plan), 'conflict')}, and any that arise from now on?`,
       splitsTransactions: 'Commit the rows in several transactions?',
+      setsAside: `Take ${countWithNoun(plan.keptAside?.length ?? 0, 'live object')} out of use, and keep them aside?`,
       isConfirmed: 'Carry out this plan?',
     };
     for (const one of this.lacking(plan)) {

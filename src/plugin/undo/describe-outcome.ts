@@ -38,6 +38,7 @@ export interface Circumstances {
 const FLAGS = {
   skipsConflicts: '--skip-conflicts',
   splitsTransactions: '--split-transactions',
+  setsAside: '--set-aside',
   isConfirmed: '--yes',
 } as const;
 
@@ -62,7 +63,7 @@ export function describeSuccess({ plan, result, committed }: Outcome, at: Circum
   return [
     `The undo is complete. Its own transactions are ${committed}`,
     // An undo does not drop what it has created, so it could be undone only in part.
-    ...(done.objects.length === 0 ? ['To undo it in turn:', `  ${command}`] : []),
+    ...(done.objects.length === 0 && !done.keptAside ? ['To undo it in turn:', `  ${command}`] : []),
   ];
 }
 

@@ -19,11 +19,16 @@ export function obstacleToUndo(mysql: Mysql): string | undefined {
     status?.backup?.lastSuccessfulBackup?.version;
   if (version && compareVersions(version, OLDEST_UNDO_VERSION) < 0)
     return `an undo needs MySQL ${OLDEST_UNDO_VERSION} or later, and ${name} runs ${version}. Repair the rows from a restore or a dump instead`;
-  const needs = 'an undo reads the old rows from a backup and the archived binary log';
-  if (!spec.backup) return `${needs}, but ${name} has no spec.backup. Set it to prepare for later mistakes`;
+  return undefined;
+}
+
+/** Returns why the old rows cannot be restored, with the way out, or undefined if they can. */
+export function obstacleToRestore(mysql: Mysql): string | undefined {
+  const { name } = mysql.metadata;
+  if (!mysql.spec.backup) return `${name} has no spec.backup. Set it to prepare for later mistakes`;
   if (!isArchived(mysql))
-    return `${needs}, but ${name} has spec.backup.continuous: false. kubectl mysql restore can restore its last backup`;
-  if (!status?.backup?.firstRecoverabilityPoint)
-    return `${needs}, but ${name} has no backup yet. kubectl mysql backups shows why`;
+    return `${name} has spec.backup.continuous: false. kubectl mysql restore can restore its last backup`;
+  if (!mysql.status?.backup?.firstRecoverabilityPoint)
+    return `${name} has no backup yet. kubectl mysql backups shows why`;
   return undefined;
 }

@@ -1,5 +1,11 @@
 /** Formats the plan and the result of an undo. Every line is safe for a terminal. */
-import { CONFLICTS, type TableCounts, type UndoPlan, type UndoResult } from '../../api/undo.ts';
+import {
+  CONFLICTS,
+  type KeptAside,
+  type TableCounts,
+  type UndoPlan,
+  type UndoResult,
+} from '../../api/undo.ts';
 import { printable } from '../client/printable.ts';
 import { formatBytes } from '../client/progress.ts';
 import { table } from '../client/terminal-format.ts';
@@ -11,13 +17,19 @@ export const countConflicts = ({ tables }: UndoResult): number =>
   tables.flatMap(reasonsOf).reduce((sum, [, rows]) => sum + rows, 0);
 
 export function formatPlan(plan: UndoPlan): string[] {
-  const { committed, hasWork, split } = plan;
+  const { committed, hasWork, split, oldRows } = plan;
   return paragraphs([
     ...countsOf(plan, ['PUT BACK', 'REMOVE', 'CHANGE', 'CONFLICTS']),
     listed('The undo creates again:', plan.objects),
+    ...asideOf(plan, hasWork ? 'It keeps these aside, with all that was written to them:' : 'Kept aside:'),
     listed('It does not run these statements, and leaves them to you:', plan.statements),
     [
       ...plan.notes,
+      ...(oldRows
+        ? [
+            `The old rows come from ${oldRows.from === 'log' ? 'the binary log' : 'a restore'}, because ${oldRows.why}.`,
+          ]
+        : []),
       ...(committed && hasWork ? [`An earlier run has applied a part of this undo, as ${committed}.`] : []),
       ...(split
         ? [
@@ -32,9 +44,25 @@ export const formatResult = (result: UndoResult): string[] =>
   paragraphs([
     ...countsOf(result, ['PUT BACK', 'REMOVED', 'CHANGED', 'SKIPPED']),
     listed('Created again:', result.objects),
+    ...asideOf(result, 'Kept aside, until you drop them:'),
     listed('These statements are left for you to run:', result.statements),
     result.notes,
   ]);
+
+function describeKept({ kind, database, name, keptAs, lastWrite }: KeptAside): string {
+  const place = keptAs === name ? 'under its name' : `as ${database}.${keptAs}`;
+  const writes = lastWrite ? `last written at ${lastWrite}` : 'not written since the mistake';
+  return `the ${kind} ${database}.${name} ${place}${kind === 'table' ? `, ${writes}` : ''}`;
+}
+
+const asideOf = ({ keptAside = [] }: UndoResult, heading: string): string[][] => [
+  listed(heading, keptAside.map(describeKept)),
+  keptAside.some(({ kind }) => kind === 'table')
+    ? [
+        'Such a table keeps all its rows. From the start of the undo, its constraints have other names and its checks are not enforced. At the end, it loses its triggers and its foreign keys to the live tables.',
+      ]
+    : [],
+];
 
 /** Returns the table of counts, and the meanings of the reasons in its last column. */
 function countsOf({ tables }: UndoResult, headings: readonly string[]): string[][] {

@@ -25,6 +25,12 @@ export function parseLog(text: string, exit?: ContainerStateTerminated): UndoLog
     else log = { ...log, ...line };
   }
   if (!exit || hasEnded(log)) return log;
+  // Legacy (pods of 4e1b551): The image of that release has only the undo that restores, so the plugin
+  // starts that one if the image lacks `undo-log`.
+  if (/^unknown command "undo-log"/m.test(text))
+    return {
+      failure: { error: "the operator's image cannot undo from the binary log", needs: { job: 'restore' } },
+    };
   return { ...log, failure: { error: describeEnd(text, exit) } };
 }
 

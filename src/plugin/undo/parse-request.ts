@@ -3,10 +3,9 @@ import { MAX_LIMIT } from '../../api/history.ts';
 import type { UndoRequest, UndoTable } from '../../api/undo.ts';
 import { count, formatGtidSet, type GtidSet, isGtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
 import { CommandError } from '../client/kubectl.ts';
+import { parseQualifiedTable } from '../client/parse-table-name.ts';
 
 const EXAMPLE = '3e11fa47-71ca-11e1-9e33-c80aa9429562';
-const NAME = '(`(?:[^`]|``)+`|[^.`]+)';
-const QUALIFIED = new RegExp(`^${NAME}\\.${NAME}$`);
 
 /** Returns the request in a form that does not depend on spelling. Throws CommandError for bad input. */
 export function parseRequest(args: readonly string[], exclude: readonly string[]): UndoRequest {
@@ -18,7 +17,7 @@ export function parseRequest(args: readonly string[], exclude: readonly string[]
     );
   if (count(gtids) > MAX_LIMIT)
     throw new CommandError(
-      `an undo takes at most ${MAX_LIMIT} transactions, not ${count(gtids)}. Undo the newest first, or use kubectl mysql restore --before`,
+      `an undo takes at most ${MAX_LIMIT} transactions, not ${count(gtids)}. After a dump, pass only its DDL, which kubectl mysql history --kind ddl lists. Otherwise undo the newest first, or use kubectl mysql restore --before`,
     );
   return { gtids: formatGtidSet(gtids), excluded: exclude.map(tableOf) };
 }
@@ -36,12 +35,9 @@ function gtidsOf(text: string): GtidSet {
 }
 
 function tableOf(text: string): UndoTable {
-  const [, database, table] = QUALIFIED.exec(text) ?? [];
-  if (database && table) return { database: unquoted(database), table: unquoted(table) };
+  const table = parseQualifiedTable(text);
+  if (table) return table;
   throw new CommandError(
     `--exclude takes DATABASE.TABLE, not "${text}". Put a name with a dot in backquotes, as in 'shop.\`log.2026\`'`,
   );
 }
-
-const unquoted = (name: string): string =>
-  name.startsWith('`') ? name.slice(1, -1).replaceAll('``', '`') : name;

@@ -1,6 +1,7 @@
 /** Leads an undo's Job to its end: shows the plan, obtains the consent, and follows the work. */
 import type { UndoPlan } from '../../api/undo.ts';
 import { CommandError } from '../client/kubectl.ts';
+import type { JobWork } from './build-job.ts';
 import type { ConflictsFile } from './conflicts-file.ts';
 import type { Consent } from './consent.ts';
 import { isSuccess, type Outcome } from './describe-outcome.ts';
@@ -10,7 +11,10 @@ import type { UndoJob } from './undo-job.ts';
 import { PodLost, type UndoPod } from './undo-pod.ts';
 
 export interface UndoRunOptions {
-  readonly job: UndoJob;
+  /** Returns the Job for some work, which has not been created yet. Throws CommandError. */
+  readonly jobFor: (work: JobWork, signal: AbortSignal) => Promise<UndoJob>;
+  /** The work of the first Job. */
+  readonly work: JobWork;
   readonly consent: Consent;
   readonly conflicts: ConflictsFile | undefined;
   readonly isDryRun: boolean;
@@ -21,8 +25,12 @@ export interface UndoRunOptions {
 
 type End = Omit<Outcome, 'plan' | 'committed' | 'wasAnswered'> & { readonly committed?: string | undefined };
 
+/** A Job can ask for a larger volume twice, if the log is compressed, and then for a restore. */
+const MAX_JOBS = 4;
+
 export class UndoRun {
   readonly #options: UndoRunOptions;
+  #job: UndoJob | undefined;
   #pod: UndoPod | undefined;
   #plan: UndoPlan | undefined;
   /** True if a pod that is lost by now had an answer. */
@@ -32,10 +40,10 @@ export class UndoRun {
     this.#options = options;
   }
 
-  /** Resolves with the outcome, and with whether the Job was left running. */
-  async run(): Promise<{ readonly found: Outcome; readonly isJobRunning: boolean }> {
-    const { job, signal } = this.#options;
-    const end = await this.#follow().catch((error: unknown): End => {
+  /** Resolves with the outcome, and with the name of the Job if that was left running. */
+  async run(): Promise<{ readonly found: Outcome; readonly runningJob: string | undefined }> {
+    const { signal } = this.#options;
+    const end = await this.#followJobs().catch((error: unknown): End => {
       if (signal.aborted) return { outcome: 'Interrupted' };
       if (error instanceof CommandError) return { outcome: 'Failed', error: error.message };
       throw error;
@@ -43,7 +51,8 @@ export class UndoRun {
     const wasAnswered = this.#hasLostAnswer || this.#pod?.isAnswered === true;
     const committed = end.committed || this.#plan?.committed || '';
     const found = await this.#withConflicts({ ...end, plan: this.#plan, committed, wasAnswered });
-    return { found, isJobRunning: this.#mustStay(found) || (await job.release()) };
+    const stays = this.#mustStay(found) || (await this.#job?.release());
+    return { found, runningJob: stays ? this.#job?.name : undefined };
   }
 
   #mustStay({ outcome, wasAnswered, result, error }: Outcome): boolean {
@@ -54,12 +63,36 @@ export class UndoRun {
     return pod?.isAnswered === true || (outcome === 'Interrupted' && wasAnswered === true);
   }
 
-  async #follow(): Promise<End> {
-    const { job, signal } = this.#options;
+  /** Starts another Job for as long as one says that it needs a restore or a larger volume. */
+  async #followJobs(): Promise<End> {
+    const { jobFor, signal } = this.#options;
+    for (let { work } = this.#options, jobs = 1; ; jobs += 1) {
+      const job = await jobFor(work, signal);
+      this.#job = job;
+      const end = await this.#follow(job, work);
+      const { error = '', needs } = this.#pod?.log.failure ?? {};
+      if (!needs || jobs === MAX_JOBS) return end;
+      await job.release();
+      [this.#job, this.#pod] = [undefined, undefined];
+      work = needs.job === 'restore' ? { job: 'restore', why: error } : needs;
+      console.error(
+        needs.job === 'restore'
+          ? `The undo needs a restore, because ${error}.`
+          : `The undo starts again, because ${error}.`,
+      );
+    }
+  }
+
+  async #follow(job: UndoJob, work: JobWork): Promise<End> {
+    const { signal } = this.#options;
+    const does =
+      work.job === 'log'
+        ? 'reads the mistake from the binary log'
+        : 'restores the data from before the mistake';
     console.error(
       (await job.start(signal))
         ? `The Job ${job.name} is already running this undo.`
-        : `The Job ${job.name} restores the data from before the mistake, and makes a plan. Ctrl-C stops it.`,
+        : `The Job ${job.name} ${does}, and makes a plan. Ctrl-C stops it.`,
     );
     for (;;) {
       const pod = await job.pod(signal);
@@ -70,7 +103,7 @@ export class UndoRun {
         if (!(error instanceof PodLost)) throw error;
         this.#hasLostAnswer ||= pod.isAnswered;
         this.#pod = undefined;
-        console.error('The pod of the undo was evicted or deleted. A new one has to restore the data again.');
+        console.error('The pod of the undo was evicted or deleted. A new one has to make the plan again.');
       }
     }
   }

@@ -3,15 +3,20 @@
  */
 import { Permanent, Retryable } from '../../errors.ts';
 import { quoteTable, shownTable } from '../../mysql/sql/catalog.ts';
-import { matches, textOfValue } from '../base/column-sql.ts';
+import { listOf, matches, textOfValue } from '../base/column-sql.ts';
 import { CannotUndo, type UndoSession } from '../base/session.ts';
+import { sql } from '../base/sql.ts';
 import { columnsNamed, namesOf, readShape, type TableShape } from '../base/table-shape.ts';
 import type { Workspace } from '../base/workspace.ts';
-import type { Journal } from '../merge/journal.ts';
-import { conditionsFor, SELECT_BY_INDEX } from '../merge/live-rows.ts';
+import type { Journal } from '../merge/changes.ts';
+import { conditionsFor, SELECT_BY_INDEX, type Values } from '../merge/live-rows.ts';
 import { tableNamed, type WorkingTables } from '../merge/working-tables.ts';
 
-/** Row events name columns only by their place. The transaction's locks keep any DDL out from now on. */
+/**
+ * Throws Permanent if the table's columns or unique keys have changed since the plan, because row events
+ * identify columns only by position. The first query takes a metadata lock, which keeps DDL out until the
+ * transaction ends.
+ */
 export async function assertUnaltered(
   primary: UndoSession,
   { shape: planned, location }: WorkingTables,
@@ -34,6 +39,15 @@ export async function assertUnaltered(
     );
 }
 
+/** Selects the values that live rows have in these columns, and that no merged row has. */
+export function removedValues({ shape, live, merged }: WorkingTables, names: readonly string[]): Values {
+  const columns = columnsNamed(shape, names);
+  const select = sql`
+    SELECT DISTINCT ${listOf('live', columns)} FROM ${live} AS live
+    WHERE NOT EXISTS (SELECT 1 FROM ${merged} AS merged WHERE ${matches('merged', columns, 'live')})`;
+  return { columns, select };
+}
+
 /**
  * Throws unless the primary now has exactly the merged rows under all keys that were read or written. JSON is
  * left out, because its copies may be inexact.
@@ -43,7 +57,7 @@ export async function assertMerged(
   primary: UndoSession,
   table: WorkingTables,
 ): Promise<void> {
-  const { shape, live, merged, batchRows } = table;
+  const { shape, merged, batchRows } = table;
   const values = shape.columns
     .filter(({ type, generated }) => type !== 'json' && generated !== 'virtual')
     .map((column) => `IFNULL(CRC32(${textOfValue('', column)}), '')`);
@@ -51,10 +65,10 @@ export async function assertMerged(
   const sumOn = async (db: UndoSession, from: string): Promise<bigint> =>
     BigInt((await db.run(`${sum} ${from}`))[0]?.[0] ?? 0);
   const columns = columnsNamed(shape, namesOf(shape.key));
-  const gone = `${live} AS v WHERE NOT EXISTS (SELECT 1 FROM ${merged} AS m WHERE ${matches('m', columns, 'v')})`;
+  const kept = { columns, select: `SELECT ${listOf('', columns)} FROM ${merged}` };
   let found = 0n;
-  for (const from of [`${merged} AS v`, gone])
-    for await (const condition of conditionsFor(workspace, { columns, from }, namesOf(columns), batchRows))
+  for (const keys of [kept, removedValues(table, namesOf(columns))])
+    for await (const condition of conditionsFor(workspace, keys, namesOf(columns), batchRows))
       found += await sumOn(primary, `${quoteTable(table.location() ?? shape)} WHERE ${condition}`);
   if (found !== (await sumOn(workspace.db, merged)))
     throw new CannotUndo(
@@ -77,8 +91,12 @@ export async function assertNoOrphans(
     const columns = own ? columnsNamed(own.shape, parentColumns) : [];
     if (!own || `${namesOf(columns)}` === `${namesOf(own.shape.key)}`) continue;
     const children = tableNamed(tables, child)?.location() ?? child;
-    const from = `${own.live} AS v WHERE NOT EXISTS (SELECT 1 FROM ${own.merged} AS m WHERE ${matches('m', columns, 'v')})`;
-    for await (const condition of conditionsFor(workspace, { columns, from }, referring, own.batchRows))
+    for await (const condition of conditionsFor(
+      workspace,
+      removedValues(own, parentColumns),
+      referring,
+      own.batchRows,
+    ))
       if (
         await primary.number(
           `${SELECT_BY_INDEX} 1 FROM ${quoteTable(children)} AS t WHERE ${condition} LIMIT 1 FOR SHARE`,

@@ -5,28 +5,33 @@
 import { EMPTY, type GtidSet } from '../../mysql/gtid.ts';
 import { listColumns, quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
 import { serverError } from '../../mysql/sql/classify-errors.ts';
-import { QUOTED_NAME, unquoted } from '../../mysql/sql/lexer.ts';
+import { QUOTED_NAME } from '../../mysql/sql/lexer.ts';
 import { foreignKeysOf } from '../../mysql/sql/parse-show-create-table.ts';
 import { quoteName, shownName } from '../../mysql/sql/quote.ts';
-import { asCreated } from '../../seed/copy/create-stored-objects.ts';
 import { type Bytes, bytesOf, textOf } from '../../seed/copy/raw-bytes-session.ts';
 import { describeStoredObject, type StoredObject } from '../../seed/copy/read-stored-objects.ts';
 import { messageOf } from '../../util/error-message.ts';
+import { parentIn, withParent } from '../base/constraint-text.ts';
 import type { OwnGtids } from '../base/own-gtids.ts';
 import type { Primary } from '../base/primary.ts';
 import { commitNothing, type UndoSession } from '../base/session.ts';
 import { isSameTable } from '../base/table-shape.ts';
 import type { DroppedColumn, DroppedTable, Recording } from '../record/recording.ts';
+import { accountOf, createStored, triggerOn } from './stored-objects.ts';
 
 /** A DDL statement of an undo. Its place in the list gives it its GTID. */
 interface Statement {
   /** The recorded object that it creates. */
   readonly subject: object;
-  readonly isAfterRows?: true;
+  /** Absent for the statements that precede the rows. */
+  readonly stage?: Stage;
   readonly run: Work;
   /** What to run instead if the statement fails with one of these errors. */
   readonly fallbacks?: readonly { readonly errors: readonly number[]; readonly run: Work }[];
 }
+
+/** The statements that follow the rows run in these stages, in this order. */
+type Stage = 'triggers' | 'rename' | 'objects';
 
 type Work = (primary: UndoSession) => Promise<unknown>;
 
@@ -35,14 +40,6 @@ const UNLESS_PRESENT = { errors: [1007, 1060, 1050, 1304, 1537], run: commitNoth
 const ER_BAD_DB = 1049;
 /** The errors for an ALTER TABLE that cannot be instant. */
 const NOT_INSTANT = [1845, 1846, 4092];
-const NAME = `(?:${QUOTED_NAME}|"(?:[^"]|"")*")`;
-const PARENT = new RegExp(
-  `^((?:${QUOTED_NAME}|[^\`])*? REFERENCES )(?:(${QUOTED_NAME})\\.)?(${QUOTED_NAME})`,
-);
-const TRIGGER_TABLE = new RegExp(`^(.*?TRIGGER ${NAME} \\w+ \\w+ ON )${NAME}`, 's');
-const EVENT_STATUS = new RegExp(
-  `^((?:${NAME}|'[^']*'|[^\`"'])*? ON COMPLETION (?:NOT )?PRESERVE )(?:ENABLE|DISABLE ON \\w+)`,
-);
 
 export class Definitions {
   readonly #recording: Recording;
@@ -54,20 +51,30 @@ export class Definitions {
   readonly #present = new Map<string, Bytes>();
   /** The primary's GTID set, which tells which statements have run. */
   executed: GtidSet = EMPTY;
+  /**
+   * The `a TO b` clauses that move the new tables aside. They run in the same RENAME TABLE statement that
+   * gives the old tables their names back.
+   */
+  asideRenames: readonly string[] = [];
+  /** The recorded views, routines and events that the primary has as they were. */
+  readonly unchanged = new Set<StoredObject>();
   /** Names the views that could not be created, as when they had been invalid before. */
   notes: string[] = [];
 
   constructor(recording: Recording, own: OwnGtids) {
     this.#recording = recording;
     this.#own = own;
-    const { databases, tables, columns, objects } = recording;
+    const { databases, tables, columns, objects, creations } = recording;
     const renames = tables.map(
-      ({ shape }) => `${quoteTable(this.#temporary(shape))} TO ${quoteTable(shape)}`,
+      ({ shape }) => `${quoteTable(this.temporaryOf(shape))} TO ${quoteTable(shape)}`,
     );
     const rename: Statement = {
       subject: this.#renaming,
-      isAfterRows: true,
-      run: (db) => db.run(`RENAME TABLE ${renames}`),
+      stage: 'rename',
+      run: (db) => {
+        const pairs = [...this.asideRenames, ...renames];
+        return pairs.length > 0 ? db.run(`RENAME TABLE ${pairs.join(', ')}`) : commitNothing(db);
+      },
     };
     this.#statements = [
       ...databases.map(
@@ -93,11 +100,11 @@ export class Definitions {
         }),
       ),
       ...tables.flatMap((table) => table.triggers.map((trigger) => this.#trigger(table, trigger))),
-      ...(tables.length > 0 ? [rename] : []),
+      ...(tables.length > 0 || creations.size > 0 ? [rename] : []),
       ...objects.map(
         (subject): Statement => ({
           subject,
-          isAfterRows: true,
+          stage: 'objects',
           run: (db) => createStored(db, subject),
           fallbacks: [UNLESS_PRESENT],
         }),
@@ -114,6 +121,11 @@ export class Definitions {
     return this.#own.isIn(this.executed, 'definitions', index + 1);
   }
 
+  /** True once the old tables have their names. */
+  get isRenamed(): boolean {
+    return this.isCreated(this.#renaming);
+  }
+
   get isComplete(): boolean {
     return this.#statements.every((_, index) => this.#hasRun(index));
   }
@@ -121,8 +133,8 @@ export class Definitions {
   /** Returns where a table is on the primary now, or undefined if it has yet to be created. */
   locationOf(table: TableName): TableName | undefined {
     const dropped = this.#recording.tables.find(({ shape }) => isSameTable(shape, table));
-    if (!dropped || this.isCreated(this.#renaming)) return table;
-    return this.isCreated(dropped) ? this.#temporary(table) : undefined;
+    if (!dropped || this.isRenamed) return table;
+    return this.isCreated(dropped) ? this.temporaryOf(table) : undefined;
   }
 
   get descriptions(): string[] {
@@ -134,7 +146,7 @@ export class Definitions {
         ...triggers.map(describeStoredObject),
       ]),
       ...columns.map(({ table, column }) => `the column ${shownTable(table)}.${shownName(column.name)}`),
-      ...objects.map(describeStoredObject),
+      ...objects.filter((object) => !this.unchanged.has(object)).map(describeStoredObject),
     ];
   }
 
@@ -149,7 +161,7 @@ export class Definitions {
         .filter(({ name, statement }) => (this.#present.get(name) ?? statement) !== statement)
         .map(({ statement }) => `${textOf(statement).replace(/^CREATE/, 'ALTER')};`),
       ...Array.from(
-        enabledEvents,
+        enabledEvents.difference(this.unchanged),
         (event) => `ALTER DEFINER = ${accountOf(event)} EVENT ${quoteTable(event)} ENABLE;`,
       ),
     ];
@@ -166,10 +178,10 @@ export class Definitions {
     }
   }
 
-  /** Runs the statements that precede the rows, or those that follow them. */
-  async run(primary: Primary, isAfterRows: boolean): Promise<void> {
+  /** Runs the statements of a stage, or without one those that precede the rows. */
+  async run(primary: Primary, stage?: Stage): Promise<void> {
     let due = [...this.#statements.entries()].filter(
-      ([index, statement]) => !this.#hasRun(index) && (statement.isAfterRows ?? false) === isAfterRows,
+      ([index, statement]) => !this.#hasRun(index) && statement.stage === stage,
     );
     // A view can need another one, or a function. So repeat those that fail, for as long as others succeed.
     for (let before = Number.POSITIVE_INFINITY; due.length < before; ) {
@@ -193,14 +205,15 @@ export class Definitions {
     }
   }
 
-  #temporary(table: TableName): TableName {
+  /** Returns the name under which a dropped table is filled. */
+  temporaryOf(table: TableName): TableName {
     const index = this.#recording.tables.findIndex(({ shape }) => isSameTable(shape, table));
-    return { schema: table.schema, name: `_undo_${this.#own.id.slice(0, 8)}_${index}` };
+    return { schema: table.schema, name: `${this.#own.prefix}${index}` };
   }
 
   #creation(subject: DroppedTable): Statement[] {
     const { shape, exactDefaults } = subject;
-    const name = bytesOf(quoteTable(this.#temporary(shape)));
+    const name = bytesOf(quoteTable(this.temporaryOf(shape)));
     const create = foreignKeysOf(shape.statement)
       .reduce(
         (text, { definition }) => text.replace(definition, () => this.#toTemporaryParent(shape, definition)),
@@ -218,14 +231,9 @@ export class Definitions {
    * not enforce a key whose parent first gets its name in the statement that has renamed the child.
    */
   #toTemporaryParent({ schema }: TableName, definition: Bytes): Bytes {
-    return definition.replace(PARENT, (whole, start: Bytes, ownSchema: Bytes | undefined, name: Bytes) => {
-      const parent = {
-        schema: ownSchema ? unquoted(textOf(ownSchema)) : schema,
-        name: unquoted(textOf(name)),
-      };
-      const isDropped = this.#recording.tables.some(({ shape }) => isSameTable(shape, parent));
-      return isDropped ? start + bytesOf(quoteTable(this.#temporary(parent))) : whole;
-    });
+    const parent = parentIn(definition, schema);
+    const isDropped = this.#recording.tables.some(({ shape }) => isSameTable(shape, parent));
+    return isDropped ? withParent(definition, this.temporaryOf(parent)) : definition;
   }
 
   /** Adds a column after the last of its predecessors that the table has. */
@@ -244,11 +252,10 @@ export class Definitions {
   }
 
   #trigger({ shape }: DroppedTable, subject: StoredObject): Statement {
-    const temporary = (_: string, start: Bytes): Bytes => `${start}${this.#temporary(shape).name}`;
     return {
       subject,
-      isAfterRows: true,
-      run: (db) => createStored(db, subject, (text) => text.replace(TRIGGER_TABLE, temporary)),
+      stage: 'triggers',
+      run: (db) => createStored(db, subject, (text) => triggerOn(text, this.temporaryOf(shape).name)),
     };
   }
 }
@@ -258,18 +265,4 @@ function runOnce(primary: Primary, gtid: string, { run, fallbacks = [] }: Statem
     const fallback = fallbacks.find(({ errors }) => errors.includes(serverError(error) ?? 0));
     return fallback ? primary.once(gtid, fallback.run) : Promise.reject(error);
   });
-}
-
-const accountOf = ({ definer }: StoredObject): string =>
-  [definer.slice(0, definer.lastIndexOf('@')), definer.slice(definer.lastIndexOf('@') + 1)]
-    .map(quoteName)
-    .join('@');
-
-async function createStored(
-  db: UndoSession,
-  object: StoredObject,
-  edit = (text: Bytes): Bytes => (object.kind === 'EVENT' ? text.replace(EVENT_STATUS, '$1DISABLE') : text),
-): Promise<void> {
-  await db.run(`USE ${quoteName(object.schema)}`);
-  await asCreated(db, object, (statement) => db.execute(edit(statement)));
 }

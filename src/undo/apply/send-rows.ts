@@ -5,36 +5,43 @@
  * Most rows go without foreign key checks, so that no cascade reaches good rows. But only a checked row has
  * its parent in its write set, by which the secondaries order transactions. If a row leaves its parent
  * unchecked, they can apply a later DELETE of that parent first, and stop at error 1451. So such rows are
- * checked wherever that can fire no cascade.
+ * checked wherever that can fire no cascade. For the others, see hold-parents.ts.
  */
-import { isSameValue, type RowChange, type RowImage } from '../../mysql/binlog/row-images.ts';
+import { isSameValue, type RowChange, type RowImage, type RowKind } from '../../mysql/binlog/row-images.ts';
 import type { RowTarget } from '../../mysql/binlog/write-row-events.ts';
 import { shownTable } from '../../mysql/sql/catalog.ts';
-import { all, areSame, copiesOf, listOf, matches } from '../base/column-sql.ts';
-import { CannotUndo, type UndoSession } from '../base/session.ts';
+import { CannotUndo, excludeAdvice, type UndoSession } from '../base/session.ts';
+import { columnsNamed, type ForeignKey, isSameTable, namesOf, type TableShape } from '../base/table-shape.ts';
+import type { Journal } from '../merge/changes.ts';
+import { tableNamed, type WorkingTables } from '../merge/working-tables.ts';
 import {
-  columnsNamed,
-  type ForeignKey,
-  isSameTable,
-  namesOf,
-  plainColumns,
-  type TableShape,
-} from '../base/table-shape.ts';
-import { ROW } from '../base/workspace.ts';
-import type { Journal } from '../merge/journal.ts';
-import { INEXACT, tableNamed, type WorkingTables } from '../merge/working-tables.ts';
+  CREATE_DIFFERENT,
+  encodeListed,
+  findGainedValues,
+  findInexactInsert,
+  findListed,
+  forgetListed,
+  listChanged,
+  listChildless,
+  listNew,
+  markHolders,
+} from './send-sql.ts';
 
 /** The number of rows that are encoded at once. They wait in a file, not in memory. */
 const ENCODED_ROWS = 50_000;
 /** The number of generations of children that are deleted with checks before their parents. */
 const MAX_GENERATIONS = 20;
 
-/** Call this in the transaction that has locked the rows of `changed`. It does not commit. */
+/**
+ * Sends the rows of the tables `changed`. Call this in the transaction that has locked those rows; it does
+ * not commit. Resolves with the tables in which a row was deleted, or lost its reference to a parent, without
+ * foreign key checks. Only the foreign keys for which `restricts` is true count.
+ */
 export async function sendRows(
   journal: Journal,
   primary: UndoSession,
   changed: readonly WorkingTables[],
-): Promise<void> {
+): Promise<WorkingTables[]> {
   const senders = parentsFirst(changed, journal.foreignKeys).map(
     (table) => new Sender(journal, primary, table),
   );
@@ -47,6 +54,7 @@ export async function sendRows(
     await sender.sendRest(pending);
     pending.delete(sender.table);
   }
+  return senders.filter(({ leavesUnchecked }) => leavesUnchecked).map(({ table }) => table);
 }
 
 function parentsFirst(tables: readonly WorkingTables[], foreignKeys: readonly ForeignKey[]): WorkingTables[] {
@@ -60,16 +68,23 @@ function parentsFirst(tables: readonly WorkingTables[], foreignKeys: readonly Fo
   return tables.flatMap(withParents);
 }
 
-const restricts = ({ followsDelete, followsUpdate }: ForeignKey): boolean =>
+export const restricts = ({ followsDelete, followsUpdate }: ForeignKey): boolean =>
   !(followsDelete && followsUpdate);
 
 class Sender {
   readonly table: WorkingTables;
+  /** True once a row was deleted, or changed in a column of `#restricted`, without foreign key checks. */
+  leavesUnchecked = false;
   readonly #journal: Journal;
   readonly #primary: UndoSession;
   /** The foreign keys from this table to its parents, and from its children to it. */
   readonly #outgoing: readonly ForeignKey[];
   readonly #incoming: readonly ForeignKey[];
+  /**
+   * The positions of the columns in the outgoing foreign keys whose ON DELETE or ON UPDATE action is neither
+   * CASCADE nor SET NULL, so that a child can make a change of its parent fail.
+   */
+  readonly #restricted: readonly number[];
   #target: RowTarget | undefined;
 
   constructor(journal: Journal, primary: UndoSession, table: WorkingTables) {
@@ -78,81 +93,57 @@ class Sender {
     this.#primary = primary;
     this.#outgoing = journal.foreignKeys.filter(({ child }) => isSameTable(child, table.shape));
     this.#incoming = journal.foreignKeys.filter(({ parent }) => isSameTable(parent, table.shape));
+    this.#restricted = this.#placesOf(this.#outgoing.filter(restricts).flatMap(({ columns }) => columns));
   }
 
   /** Deletes, with checks, the rows to remove that no row refers to. Returns their number. */
   async deleteChildless(): Promise<number> {
     const { db } = this.#journal.workspace;
-    const { shape, live, merged } = this.table;
+    const { shape } = this.table;
     // The row locks keep new children out only if they refer to the key.
     const isByKey = ({ parentColumns }: ForeignKey): boolean =>
       `${namesOf(columnsNamed(shape, parentColumns))}` === `${namesOf(shape.key)}`;
     if (this.#outgoing.length === 0 || !this.#incoming.every(isByKey)) return 0;
-    // The merge has copied all children in the undo's tables, and has found none in others.
-    const isChildless = this.#incoming.flatMap(({ child, columns }) => {
-      const children = tableNamed(this.#journal.tables, child)?.live;
-      const refers = matches(
-        'k',
-        columns.map((name) => ({ name })),
-        'l',
-        shape.key,
-      );
-      return children ? [`NOT EXISTS (SELECT 1 FROM ${children} AS k WHERE ${refers})`] : [];
-    });
-    const count = await this.#list(
-      `SELECT l.${ROW}, TRUE, FALSE FROM ${live} AS l
-        WHERE NOT EXISTS (SELECT 1 FROM ${merged} AS m WHERE m.${ROW} = l.${ROW}) AND ${all(isChildless)}`,
-    );
-    await this.#send('d.is_deleted', ['live'], () => true);
-    await db.run(`DELETE l FROM different AS d STRAIGHT_JOIN ${live} AS l ON l.${ROW} = d.${ROW}`);
+    const count = await this.#list(listChildless(this.table, this.#incoming, this.#journal.tables));
+    await this.#send('delete', () => true);
+    await db.run(forgetListed(this.table));
     return count;
   }
 
   /** `pending` has the tables whose rows have not been sent yet, including this one. */
   async sendRest(pending: ReadonlySet<WorkingTables>): Promise<void> {
     const { db } = this.#journal.workspace;
-    const { shape, live, merged } = this.table;
-    await this.#list(
-      `SELECT l.${ROW}, m.${ROW} IS NULL, FALSE FROM ${live} AS l LEFT JOIN ${merged} AS m ON m.${ROW} = l.${ROW}
-        WHERE m.${ROW} IS NULL OR NOT ${areSame('l', 'm', plainColumns(shape))}`,
-    );
-    await db.run(`${INSERT} SELECT ${ROW}, FALSE, TRUE FROM ${merged} WHERE ${ROW} < 0`);
+    await this.#list(listChanged(this.table));
+    await db.run(listNew(this.table));
     await this.#replaceHolders();
     const isChecked = await this.#updatesToCheck(pending);
     // This order frees each unique value before another row gets it.
-    await this.#send('d.is_deleted', ['live']);
-    await this.#send('NOT (d.is_deleted OR d.is_inserted)', ['live', 'merged'], isChecked);
-    await this.#send('d.is_inserted', ['merged']);
+    await this.#send('delete');
+    await this.#send('update', isChecked);
+    await this.#send('insert');
   }
 
-  /** Fills the table `different` from a query, and returns the number of rows. */
-  async #list(select: string): Promise<number> {
+  /** Fills the table `different` anew, and returns the number of its rows. */
+  async #list(insert: string): Promise<number> {
     const { db } = this.#journal.workspace;
     await db.run('DROP TEMPORARY TABLE IF EXISTS different');
-    await db.run(
-      `CREATE TEMPORARY TABLE different (place BIGINT AUTO_INCREMENT PRIMARY KEY, ${ROW} BIGINT, is_deleted BOOL, is_inserted BOOL)`,
-    );
-    return db.change(`${INSERT} ${select}`);
+    await db.run(CREATE_DIFFERENT);
+    return db.change(insert);
   }
 
-  /** No order of updates suits rows that swap unique values, so each row that holds another's is replaced. */
+  /**
+   * Marks each updated row whose unique value goes to another updated row, so that it is deleted and inserted
+   * again. No order of updates would avoid a duplicate if two rows swap their values.
+   */
   async #replaceHolders(): Promise<void> {
     const { db } = this.#journal.workspace;
-    const { shape, live, merged } = this.table;
-    const withLive = `different AS d STRAIGHT_JOIN ${live} AS l ON l.${ROW} = d.${ROW}`;
-    for (const key of shape.uniques) {
-      await db.run(
-        `CREATE TEMPORARY TABLE holders SELECT d.place FROM ${withLive}
-          STRAIGHT_JOIN ${merged} AS x ON ${matches('x', key, 'l')} AND x.${ROW} > 0 AND x.${ROW} <> l.${ROW} WHERE NOT d.is_deleted`,
-      );
-      await db.run(
-        'UPDATE holders STRAIGHT_JOIN different USING (place) SET is_deleted = TRUE, is_inserted = TRUE',
-      );
-      await db.run('DROP TEMPORARY TABLE holders');
-    }
-    if (await db.number(`SELECT 1 FROM ${withLive} WHERE d.is_inserted AND l.${INEXACT} LIMIT 1`))
+    const { shape } = this.table;
+    for (const statement of shape.uniques.flatMap((key) => markHolders(this.table, key)))
+      await db.run(statement);
+    if (await db.number(findInexactInsert(this.table)))
       throw new CannotUndo(
         `a row of ${shownTable(shape)} must be inserted anew, and its JSON cannot be copied exactly`,
+        excludeAdvice(shape),
       );
   }
 
@@ -161,6 +152,7 @@ class Sender {
    * and the row's children are not affected.
    */
   async #updatesToCheck(pending: ReadonlySet<WorkingTables>): Promise<(change: RowChange) => boolean> {
+    const { db } = this.#journal.workspace;
     const { shape } = this.table;
     const referenced = [
       ...namesOf(shape.key),
@@ -169,23 +161,18 @@ class Sender {
     const unready: string[] = [];
     for (const { parent, columns, parentColumns } of this.#outgoing) {
       const own = tableNamed([...pending], parent);
-      if (own && (await this.#gainsValues(own, parentColumns))) unready.push(...columns);
+      // While the parent is filled under another name, its own name stands for no table or for a wrong one.
+      const isAway = this.#journal.tables.some((one) => isSameTable(one.shape, parent) && !isInPlace(one));
+      if (isAway || (own && (await db.number(findGainedValues(own, parentColumns)))))
+        unready.push(...columns);
     }
-    const leaving = this.#placesOf(this.#outgoing.filter(restricts).flatMap(({ columns }) => columns));
     const unsafe = this.#placesOf([...referenced, ...unready]);
-    return ({ after = [] }) =>
-      leaving.some((place) => after[place] !== undefined) &&
-      unsafe.every((place) => after[place] === undefined);
+    return (change) =>
+      this.#leavesParent(change) && unsafe.every((place) => change.after?.[place] === undefined);
   }
 
-  /** True unless sending a table leaves all its rows in place, with their values in these columns. */
-  async #gainsValues({ shape, live, merged }: WorkingTables, names: readonly string[]): Promise<boolean> {
-    const fixed = columnsNamed(shape, [...names, ...shape.uniques.flatMap(namesOf)]);
-    const isKept = `EXISTS (SELECT 1 FROM ${live} AS l WHERE l.${ROW} = m.${ROW} AND ${areSame('l', 'm', fixed)})`;
-    return (
-      (await this.#journal.workspace.db.number(`SELECT 1 FROM ${merged} AS m WHERE NOT ${isKept} LIMIT 1`)) >
-      0
-    );
+  #leavesParent({ before, after }: RowChange): boolean {
+    return before !== undefined && this.#restricted.some((place) => !after || after[place] !== undefined);
   }
 
   #placesOf(names: readonly string[]): number[] {
@@ -193,32 +180,23 @@ class Sender {
     return columnsNamed(shape, names).map((column) => shape.columns.indexOf(column));
   }
 
-  /** Sends the listed rows that meet a condition. Their images come from one working table, or from both. */
-  async #send(
-    condition: string,
-    sides: readonly ('live' | 'merged')[],
-    isChecked: (change: RowChange) => boolean = () => false,
-  ): Promise<void> {
+  /** Sends the listed rows that need this kind of event. */
+  async #send(kind: RowKind, isChecked: (change: RowChange) => boolean = () => false): Promise<void> {
     const { workspace } = this.#journal;
     const { shape, encoder, location } = this.table;
-    const columns = plainColumns(shape);
     const key = this.#placesOf(namesOf(shape.key));
     const total = await workspace.db.number('SELECT MAX(place) FROM different');
     for (let first = 1; first <= total; first += ENCODED_ROWS) {
-      const batch = `${condition} AND d.place BETWEEN ${first} AND ${first + ENCODED_ROWS - 1}`;
-      if (!(await workspace.db.number(`SELECT 1 FROM different AS d WHERE ${batch} LIMIT 1`))) continue;
+      const batch = { kind, first, last: first + ENCODED_ROWS - 1 };
+      if (!(await workspace.db.number(findListed(batch)))) continue;
       workspace.say(`writing to ${shownTable(shape)}: ${Math.floor((100 * first) / total)} %`);
-      const [rows = [], others] = await workspace.encode(
-        sides.map(
-          (side) => `INSERT INTO ${encoder} (${listOf('', columns)}) SELECT ${copiesOf('t', columns)}
-            FROM different AS d STRAIGHT_JOIN ${this.table[side]} AS t ON t.${ROW} = d.${ROW} WHERE ${batch} ORDER BY d.place`,
-        ),
-      );
+      const [rows = [], others] = await workspace.encode(encodeListed(this.table, batch));
       const { schema: database, name: table } = location() ?? shape;
       for await (const { map, image } of rows) {
         this.#target ??= { ...map, database, table, hasGeneratedKey: hasGeneratedKey(shape) };
         const merged: RowImage | undefined = (await others?.next())?.value?.image;
-        const change = sides[0] === 'merged' ? { after: image } : changeOf(key, image, merged);
+        const change = kind === 'insert' ? { after: image } : changeOf(key, image, merged);
+        this.leavesUnchecked ||= this.#leavesParent(change) && !isChecked(change);
         await this.#primary.queueRow(this.#target, change, isChecked(change));
       }
       await others?.return(undefined);
@@ -228,7 +206,7 @@ class Sender {
   }
 }
 
-const INSERT = `INSERT INTO different (${ROW}, is_deleted, is_inserted)`;
+const isInPlace = ({ shape, location }: WorkingTables): boolean => location()?.name === shape.name;
 
 /** Returns the update from a live row to a merged one, or the delete of the live row. */
 function changeOf(key: readonly number[], live: RowImage, merged: RowImage | undefined): RowChange {

@@ -21,7 +21,10 @@ export const listOf = (alias: string, columns: readonly Named[]): string =>
 export const indexOn = (parts: readonly KeyPart[]): string =>
   `(${parts.map((part) => `${of('', part)}${part.prefix ? `(${part.prefix})` : ''}`).join(', ')})`;
 
-/** Returns a column as it is copied into one of the same definition. Two ENUM members can look alike. */
+/**
+ * Returns the expression that copies a column's value into a column of the same definition. It copies an
+ * ENUM, SET or BIT as its number, because two members of an ENUM can have the same text.
+ */
 export const copyOf = (alias: string, column: Column): string =>
   isCoded(column) ? `CAST(${of(alias, column)} AS UNSIGNED)` : of(alias, column);
 export const copiesOf = (alias: string, columns: readonly Column[]): string =>
@@ -61,6 +64,10 @@ export function isSame(one: string, other: string, column: Column): string {
 
 export const all = (conditions: readonly string[]): string => `(${conditions.join(' AND ') || 'TRUE'})`;
 export const any = (conditions: readonly string[]): string => `(${conditions.join(' OR ') || 'FALSE'})`;
+
+/** Returns the condition that none of these columns is NULL. */
+export const hasValues = (alias: string, columns: readonly Named[]): string =>
+  all(columns.map((column) => `${of(alias, column)} IS NOT NULL`));
 
 export const areSame = (one: string, other: string, columns: readonly Column[]): string =>
   all(columns.map((column) => isSame(one, other, column)));

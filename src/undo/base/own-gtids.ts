@@ -9,12 +9,17 @@ import { formatGtidSet, type GtidSet, has } from '../../mysql/gtid.ts';
 
 /**
  * The series of transactions, each numbered from 1: DDL, all rows at once, and the rows in parts. The one
- * transaction of `skipping` is empty, and records that parts may have skipped conflicts.
+ * transaction of `skipping` is empty, and records that parts may have skipped conflicts. `aside` has the DDL
+ * that makes room for old tables, and `barriers` the empty transactions that order an undo on the
+ * secondaries.
  */
-const SERIES = ['definitions', 'whole', 'parts', 'skipping'] as const;
+const SERIES = ['definitions', 'whole', 'parts', 'skipping', 'aside', 'barriers'] as const;
 export type Series = (typeof SERIES)[number];
 
-/** The number of last digits of the parts' UUID that identify their division. */
+/**
+ * The number of hex digits at the end of the parts' UUID that are a hash of `division`. The digits before
+ * them are the same however the rows are divided into parts.
+ */
 const DIVISION_DIGITS = 6;
 
 export class OwnGtids {
@@ -39,6 +44,11 @@ export class OwnGtids {
     return `${this.#uuid(series)}:${number}`;
   }
 
+  /** The start of the names that this undo gives to tables and constraints. */
+  get prefix(): string {
+    return `_undo_${this.id.slice(0, 8)}_`;
+  }
+
   includes(gtid: string): boolean {
     return SERIES.some((series) => gtid.startsWith(this.#start(series)));
   }
@@ -52,9 +62,9 @@ export class OwnGtids {
     return has(executed, this.#uuid(series), number);
   }
 
-  /** Returns the number of the last committed part of the present division, or 0. */
-  lastPartIn(executed: GtidSet): number {
-    return executed.get(this.#uuid('parts'))?.at(-1)?.[1] ?? 0;
+  /** Returns the number of the last committed transaction of a series, or 0. Parts count by `division`. */
+  lastIn(executed: GtidSet, series: Series): number {
+    return executed.get(this.#uuid(series))?.at(-1)?.[1] ?? 0;
   }
 
   committedIn(executed: GtidSet): string {

@@ -89,18 +89,19 @@ export class Primary implements Disposable {
   /** Runs `work` as the one transaction with this GTID. */
   transaction(gtid: string, work: (session: UndoSession) => Promise<void>): Promise<void> {
     return this.once(gtid, async (session) => {
-      // If the Job's node is lost, the server must soon end the session, which holds the application's rows.
-      await session.run(`SET wait_timeout = ${IDLE_SECONDS}, net_read_timeout = ${IDLE_SECONDS}`);
-      await session.run('BEGIN');
       {
-        using _ping = setInterval(
-          () => session.run('DO 0').catch(() => undefined),
-          (IDLE_SECONDS * 1_000) / 6,
-        );
+        using _ping = await begin(session);
         await work(session);
       }
       await session.run('COMMIT');
     });
+  }
+
+  /** Begins a transaction in a further session on the primary. It ends when `cleanup` is disposed. */
+  async beginAnother(cleanup: DisposableStack): Promise<UndoSession> {
+    const session = cleanup.adopt(await this.#open(), (one) => one.close());
+    cleanup.use(await begin(session));
+    return session;
   }
 
   async #isTransient(error: unknown): Promise<boolean> {
@@ -157,6 +158,16 @@ export class Primary implements Disposable {
   [Symbol.dispose](): void {
     this.close();
   }
+}
+
+/**
+ * Begins a transaction with a short idle timeout, and pings the server until the result is disposed. If the
+ * Job's node is lost, the pings stop, so the server ends the session and releases its row locks.
+ */
+async function begin(session: UndoSession): Promise<Disposable> {
+  await session.run(`SET wait_timeout = ${IDLE_SECONDS}, net_read_timeout = ${IDLE_SECONDS}`);
+  await session.run('BEGIN');
+  return setInterval(() => session.run('DO 0').catch(() => undefined), (IDLE_SECONDS * 1_000) / 6);
 }
 
 const isWritable = async (session: UndoSession | undefined): Promise<boolean> =>

@@ -1,15 +1,36 @@
-/** The SQL sessions of an undo, on the primary and on the Job's restored copy. */
+/** The SQL sessions of an undo, on the primary and on the Job's private server, and the errors of an undo. */
 import { Permanent } from '../../errors.ts';
 import type { RowChange } from '../../mysql/binlog/row-images.ts';
 import { RowStatement, type RowTarget } from '../../mysql/binlog/write-row-events.ts';
+import { shownTable, type TableName } from '../../mysql/sql/catalog.ts';
 import type { Rows } from '../../mysql/sql/queryable.ts';
 import { NO_TIMEOUT } from '../../mysql/sql/session.ts';
 import { CopySession } from '../../seed/copy/raw-bytes-session.ts';
 
-/** An error for what cannot be undone exactly. `why` is a clause without a full stop. */
+const RESTORE_INSTEAD =
+  'Restore to just before the mistake instead, with kubectl mysql restore --before GTID';
+
+/** An error for what cannot be undone exactly. `why` is a clause, and `wayOn` says what the user can do. */
 export class CannotUndo extends Permanent {
-  constructor(why: string) {
-    super(`${why}. Restore to just before the mistake instead, with kubectl mysql restore --before GTID`);
+  constructor(why: string, wayOn = RESTORE_INSTEAD) {
+    super(`${why}. ${wayOn}`);
+  }
+}
+
+/** Returns the advice for a refusal that concerns only one table, to be passed to CannotUndo as `wayOn`. */
+export const excludeAdvice = (table: TableName): string =>
+  `To undo the rest, pass --exclude ${shownTable(table)}. To get that table's old rows, use kubectl mysql restore --before GTID`;
+
+/** The binary log does not describe the mistakes in full. The message says why, as a clause. */
+export class NeedsRestore extends Permanent {}
+
+/** The Job's volume is too small for the working tables of these mistakes. */
+export class NeedsVolume extends Permanent {
+  readonly bytes: number;
+
+  constructor(bytes: number) {
+    super(`the mistake needs a volume of ${Math.ceil(bytes / 2 ** 30)} GiB`);
+    this.bytes = bytes;
   }
 }
 

@@ -1,12 +1,12 @@
 /** Reads what an undo must know about a table: its columns, unique keys, checks and foreign keys. */
-import { type Column, listColumns, quoteTable, type TableName } from '../../mysql/sql/catalog.ts';
+import { type Column, listColumns, quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
 import { QUOTED_NAME, QUOTED_TEXT } from '../../mysql/sql/lexer.ts';
 import { engineOf, itemsOf } from '../../mysql/sql/parse-show-create-table.ts';
 import { quoteName, quoteText } from '../../mysql/sql/quote.ts';
 import { showCreate } from '../../seed/copy/copy-table-definitions.ts';
 import { type Bytes, bytesOf, textOf } from '../../seed/copy/raw-bytes-session.ts';
 import { groupBy } from '../../util/group-by.ts';
-import type { UndoSession } from './session.ts';
+import { CannotUndo, excludeAdvice, type UndoSession } from './session.ts';
 
 export interface ShapedColumn extends Column {
   /** The column's line in SHOW CREATE TABLE. */
@@ -33,6 +33,7 @@ export interface TableShape extends TableName {
 }
 
 export interface ForeignKey {
+  readonly name: string;
   readonly child: TableName;
   readonly parent: TableName;
   readonly columns: readonly string[];
@@ -47,6 +48,8 @@ export const isSameTable = (one: TableName, other: TableName): boolean =>
 
 export const namesOf = (parts: readonly { readonly name: string }[]): string[] =>
   parts.map(({ name }) => name);
+
+export const named = (names: readonly string[]): KeyPart[] => names.map((name) => ({ name }));
 
 /** Returns the columns with these names, in that order. MySQL ignores the letter case of a column's name. */
 export const columnsNamed = (
@@ -67,12 +70,35 @@ export const hasKeyword = ({ line }: ShapedColumn, keyword: string): boolean =>
   lineWithout(line, keyword) !== line;
 
 /**
- * True if the server computes the column's value for a row that is given none, instead of using a constant.
+ * True if the server computes values for the column: it has AUTO_INCREMENT, ON UPDATE, or a default that is
+ * CURRENT_TIMESTAMP or an expression.
  */
 export const isComputed = (column: ShapedColumn): boolean =>
   ['DEFAULT CURRENT_TIMESTAMP', 'DEFAULT(?= \\()', 'ON UPDATE', 'AUTO_INCREMENT'].some((keyword) =>
     hasKeyword(column, keyword),
   );
+
+/** Returns the columns' definitions for a working table, in which no column changes by itself. */
+export const passiveLines = ({ columns }: TableShape): Bytes[] =>
+  columns.map(({ line }) =>
+    lineWithout(line, String.raw`(?:AUTO_INCREMENT|ON UPDATE CURRENT_TIMESTAMP(?:\(\d\))?)`),
+  );
+
+/** Throws CannotUndo unless the table's rows can be found by a key, and written in a transaction. */
+export function assertMergeable(shape: TableShape): void {
+  const obstacle = obstacleIn(shape);
+  if (obstacle)
+    throw new CannotUndo(
+      `${shownTable(shape)} ${obstacle}, so its rows cannot be merged`,
+      excludeAdvice(shape),
+    );
+}
+
+function obstacleIn({ engine, key }: TableShape): string | undefined {
+  if (engine !== 'InnoDB') return 'is not an InnoDB table';
+  if (key.length === 0) return 'has no primary key';
+  return key.some(({ prefix }) => prefix) ? 'has a primary key on the prefix of a column' : undefined;
+}
 
 const CHECK = new RegExp(`^CONSTRAINT ${QUOTED_NAME} CHECK (\\(.*\\))$`, 's');
 
@@ -128,11 +154,14 @@ export async function readForeignKeys(db: UndoSession): Promise<ForeignKey[]> {
   const idOf = (row: readonly (string | null)[]): string => JSON.stringify(row.slice(0, 2));
   const rulesById = new Map(rules.map((row) => [idOf(row), row.slice(2)]));
   return [...groupBy(parts, idOf)].map(([id, own]) => {
-    const [schema = '', , name = '', parentSchema = '', parentName = ''] = (own[0] ?? []).map(String);
+    const [schema = '', keyName = '', name = '', parentSchema = '', parentName = ''] = (own[0] ?? []).map(
+      String,
+    );
     const [followsDelete = false, followsUpdate = false] = (rulesById.get(id) ?? []).map(
       (rule) => rule === 'CASCADE' || rule === 'SET NULL',
     );
     return {
+      name: keyName,
       child: { schema, name },
       parent: { schema: parentSchema, name: parentName },
       columns: own.map((row) => String(row[5])),

@@ -1,4 +1,4 @@
-/** The database on the restored copy in which an undo keeps its working tables. */
+/** The database on the Job's private server in which an undo keeps its working tables. */
 import { createReadStream } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -17,7 +17,7 @@ export const ID = '_undo_id';
 export const ROW = '_undo_row';
 
 /**
- * Returns the options of the restored copy. Its binary log serves only to encode rows: MySQL writes them in
+ * Returns the options of the private server. Its binary log serves only to encode rows: MySQL writes them in
  * the form that the primary is then sent.
  */
 export const workspaceOptions = (folder: string): string[] => [
@@ -50,7 +50,7 @@ export class Workspace {
     const workspace = new Workspace(db, folder, say);
     await prepareTarget(db);
     await db.run('SET GLOBAL read_only = OFF');
-    // The copy needs no redo log, because the Job restores it again after a crash.
+    // The server needs no redo log, because the Job starts over after a crash.
     await db.run('ALTER INSTANCE DISABLE INNODB REDO_LOG');
     await db.run(
       "SET sql_log_bin = OFF, transaction_isolation = 'READ-COMMITTED', information_schema_stats_expiry = 0",

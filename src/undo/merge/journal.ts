@@ -1,70 +1,45 @@
-/**
- * Lists the rows that the mistakes have changed, in the table `changes` of the workspace. Their values are
- * converted to the types that their columns have now.
- */
+/** Lists the rows that the mistakes have changed, in the table `changes` of the workspace. */
 import { shownTable } from '../../mysql/sql/catalog.ts';
-import { quoteName } from '../../mysql/sql/quote.ts';
-import { any, copyOf, isSame, isScalar, listOf, loggedBytes, of } from '../base/column-sql.ts';
-import { CannotUndo } from '../base/session.ts';
+import { any, isSame, loggedBytes } from '../base/column-sql.ts';
+import { CannotUndo, excludeAdvice } from '../base/session.ts';
+import { sql } from '../base/sql.ts';
 import {
   columnsNamed,
   type ForeignKey,
-  isSameTable,
   namesOf,
   plainColumns,
   type ShapedColumn,
 } from '../base/table-shape.ts';
-import { ID, ROW, type Workspace } from '../base/workspace.ts';
-import type { RecordedRows, Recording, RowCopies } from '../record/recording.ts';
-import { createWorkingTables, rowsInBatch, type UndoTarget, type WorkingTables } from './working-tables.ts';
+import { ID, type Workspace } from '../base/workspace.ts';
+import type { Recording } from '../record/recording.ts';
+import { type ChangeKind, CREATE_CHANGES, type Journal, type TableStep } from './changes.ts';
+import { pairColumns, RowConverter } from './convert-rows.ts';
+import {
+  createWorkingTables,
+  type RecordedStep,
+  rowsInBatch,
+  type UndoTarget,
+  type WorkingTables,
+} from './working-tables.ts';
 
-/** What reverting a row takes. */
-export type ChangeKind = 'putBack' | 'remove' | 'change';
-
-/** The changes that one step has made to one table. */
-export interface TableStep {
-  readonly step: number;
-  readonly table: WorkingTables;
-  /** The live columns that existed at the time, and those of them that an update has changed. */
-  readonly columns: readonly ShapedColumn[];
-  readonly changed: readonly ShapedColumn[];
-  readonly kinds: ReadonlySet<string>;
-}
-
-export interface Journal {
-  readonly workspace: Workspace;
-  readonly tables: readonly WorkingTables[];
-  readonly foreignKeys: readonly ForeignKey[];
-  /** The steps, newest first. */
-  readonly steps: readonly (readonly TableStep[])[];
-}
-
-/**
- * `state` is `reverted` if the merge has changed the row, `done` if there was nothing to change, and
- * `blocked` if a conflict leaves it as it is. `columns` lists the conflicting columns by their place.
- */
-const CHANGES = `CREATE TABLE changes (${ID} BIGINT PRIMARY KEY, step INT, tbl INT, kind ENUM('putBack', 'remove', 'change'),
-  bytes BIGINT, part INT DEFAULT 1, ${ROW} BIGINT, state ENUM('done', 'reverted', 'blocked'), conflict VARCHAR(16), columns TEXT,
-  KEY (tbl, step), KEY (part, tbl, step))`;
-
-/** The bytes that Group Replication adds to a transaction for each unique key of a row image. */
-const WRITE_SET_BYTES = 8;
+/** The bytes that Group Replication adds to a transaction for each unique or foreign key of a row image. */
+export const WRITE_SET_BYTES = 8;
 
 export async function writeJournal(
   { workspace, rows }: Recording,
   targets: readonly UndoTarget[],
   foreignKeys: readonly ForeignKey[],
-): Promise<Journal> {
-  await workspace.db.run(CHANGES);
+): Promise<Omit<Journal, 'knowsOrphans'>> {
+  await workspace.db.run(CREATE_CHANGES);
   const tables: WorkingTables[] = [];
   const tableSteps: TableStep[] = [];
   for (const target of targets) {
     workspace.say(`listing the changed rows of ${shownTable(target.shape)}`);
     const table = await createWorkingTables(workspace, target, tables.length, foreignKeys);
     tables.push(table);
-    const own = rows.filter(({ before }) => isSameTable(before.shape, target.shape));
-    for (const [recorded, ...more] of Map.groupBy(own, ({ step }) => step).values())
-      if (recorded) tableSteps.push(await listChanges(workspace, table, recorded, more));
+    const converter = new RowConverter(workspace, target.shape);
+    for (const recorded of target.recorded)
+      tableSteps.push(await listChanges(workspace, table, recorded, converter));
     table.batchRows = rowsInBatch(
       target.shape,
       await workspace.db.number(`SELECT MAX(bytes) FROM changes WHERE tbl = ${table.number}`),
@@ -79,95 +54,71 @@ export async function writeJournal(
   return { workspace, tables, foreignKeys, steps: [...steps.values()] };
 }
 
-/** `more` has further ranges of IDs of the same step. */
 async function listChanges(
-  workspace: Workspace,
+  { db }: Workspace,
   table: WorkingTables,
-  recorded: RecordedRows,
-  more: readonly RecordedRows[],
+  recorded: RecordedStep,
+  converter: RowConverter,
 ): Promise<TableStep> {
-  const { db } = workspace;
-  const { shape, before, after } = table;
-  const { step } = recorded;
-  if (
-    `${columnsNamed(shape, namesOf(recorded.before.shape.key)).map(({ name }) => name)}` !==
-    `${namesOf(shape.key)}`
-  )
-    throw new CannotUndo(`the primary key of ${shownTable(shape)} has changed since the mistake`);
-  const range = any(
-    [recorded, ...more].map(({ firstId, lastId }) => `${ID} BETWEEN ${firstId} AND ${lastId}`),
-  );
-  await convert(workspace, recorded.before, table, before, range);
-  await convert(workspace, recorded.after, table, after, range);
-  const columns = plainColumns({
-    columns: columnsNamed(shape, namesOf(plainColumns(recorded.before.shape))),
-  });
-  const pairs = `${before} AS b JOIN ${after} AS a USING (${ID}) WHERE ${range}`;
-  const differences = columns.map((column) => `NOT ${isSame('b', 'a', column)}`);
-  const [differs = []] = await db.run(`SELECT ${differences.map((one) => `MAX(${one})`)} FROM ${pairs}`);
-  const bytes = (alias: string): string =>
-    `${loggedBytes(alias, shape.columns)} + ${Math.ceil(shape.columns.length / 8) + WRITE_SET_BYTES * shape.uniques.length}`;
-  const only = (own: string, other: string): string =>
-    `${own} AS t WHERE ${range} AND NOT EXISTS (SELECT 1 FROM ${other} AS o WHERE o.${ID} = t.${ID})`;
+  const { shape } = table;
+  const { step, trace, ranges } = recorded;
+  const old = recorded.before.shape;
+  const presentOf = (columns: readonly ShapedColumn[]): ShapedColumn[] =>
+    pairColumns(columns, shape, trace).map(({ now }) => now);
+  const key = presentOf(columnsNamed(old, namesOf(old.key)));
+  if (key.length < old.key.length || `${namesOf(key)}` !== `${namesOf(shape.key)}`)
+    throw new CannotUndo(
+      `the primary key of ${shownTable(shape)} has changed since the mistake`,
+      excludeAdvice(old),
+    );
+  const range = any(ranges.map(({ firstId, lastId }) => `${ID} BETWEEN ${firstId} AND ${lastId}`));
+  const added = await converter.convert(recorded.before, trace, table.before, range);
+  await converter.convert(recorded.after, trace, table.after, range);
+  const columns = plainColumns({ columns: presentOf(plainColumns(old)) });
+  const [differs = []] = await db.run(findChangedColumns(table, columns, range));
+  const changed = columns.filter((_, at) => differs[at] === '1');
   const kinds = new Set<ChangeKind>();
-  for (const [kind, size, from] of [
-    [
-      'change',
-      `${bytes('b')} + ${bytes('a')}`,
-      `${pairs} AND ${any(differences.filter((_, at) => differs[at] === '1'))}`,
-    ],
-    ['putBack', bytes('t'), only(before, after)],
-    ['remove', bytes('t'), only(after, before)],
-  ] as const) {
-    const insert = `INSERT INTO changes (${ID}, step, tbl, kind, bytes) SELECT ${ID}, ${step}, ${table.number}, '${kind}', ${size}`;
-    if (await db.change(`${insert} FROM ${from}`)) kinds.add(kind);
-  }
-  return { step, table, columns, changed: columns.filter((_, at) => differs[at] === '1'), kinds };
+  for (const kind of ['change', 'putBack', 'remove'] as const)
+    if (await db.change(insertChanges({ step, table, changed }, kind, range))) kinds.add(kind);
+  return { step, table, columns, changed, ...added, kinds };
 }
+
+const wasChanged = (column: ShapedColumn): string => `NOT ${isSame('old', 'mistaken', column)}`;
+
+/** Selects for each column whether it differs in any of the rows whose IDs meet the condition `range`. */
+export const findChangedColumns = (
+  { before, after }: WorkingTables,
+  columns: readonly ShapedColumn[],
+  range: string,
+): string => sql`
+  SELECT ${columns.map((column) => `MAX(${wasChanged(column)})`).join(', ')}
+  FROM ${before} AS old JOIN ${after} AS mistaken USING (${ID})
+  WHERE ${range}`;
 
 /**
- * Copies recorded rows into the live columns. Throws CannotUndo if a later ALTER TABLE makes that inexact.
+ * Lists a step's rows of one kind. The estimate of their bytes decides the parts, and so their GTIDs. An undo
+ * that an earlier release has begun cannot be resumed if it changes.
  */
-async function convert(
-  { db }: Workspace,
-  recorded: RowCopies,
-  { shape }: WorkingTables,
-  into: string,
+export function insertChanges(
+  { step, table, changed }: Pick<TableStep, 'step' | 'table' | 'changed'>,
+  kind: ChangeKind,
   range: string,
-): Promise<void> {
-  const pairs = plainColumns(recorded.shape).flatMap((old) =>
-    plainColumns({ columns: columnsNamed(shape, [old.name]) }).map((now) => ({ old, now })),
-  );
-  const values = pairs.map(({ old, now }) =>
-    old.definition === now.definition ? copyOf('', old) : of('', old),
-  );
-  await db.run(
-    `INSERT INTO ${into} (${ID}, ${listOf(
-      '',
-      pairs.map(({ now }) => now),
-    )}) SELECT ${ID}, ${values} FROM ${recorded.table} WHERE ${range}`,
-  );
-  // A generated value comes out differently if it depends on the writer's time zone or another setting.
-  const generated = recorded.shape.columns.flatMap((old) =>
-    shape.columns
-      .filter(({ line }) => old.generated === 'stored' && line === old.line)
-      .map((now) => ({ old, now })),
-  );
-  for (const { old, now } of [...pairs.filter((pair) => pair.old.line !== pair.now.line), ...generated]) {
-    const lost = `SELECT 1 FROM ${recorded.table} AS o JOIN ${into} AS n USING (${ID}) WHERE ${range} AND NOT (${isConvertedExactly(old, now)}) LIMIT 1`;
-    if (await db.number(lost))
-      throw new CannotUndo(
-        `the column ${quoteName(now.name)} of ${shownTable(shape)} ${now.generated ? 'depends on the settings of the session that wrote it' : 'has been altered since, and cannot hold all old values unchanged'}`,
-      );
-  }
-}
-
-/** Returns the condition that the row `n` has the value that the row `o` had in another type. */
-function isConvertedExactly(old: ShapedColumn, now: ShapedColumn): string {
-  if (old.definition === now.definition && old.charset === now.charset) return isSame('o', 'n', old);
-  const comparable = (value: string): string => {
-    if (isScalar(old) && isScalar(now)) return value;
-    return `CAST(${old.charset || now.charset ? `CONVERT(${value} USING utf8mb4)` : value} AS BINARY)`;
-  };
-  return `${comparable(of('o', old))} <=> ${comparable(of('n', now))}`;
+): string {
+  const { shape, number } = table;
+  const overhead = Math.ceil(shape.columns.length / 8) + WRITE_SET_BYTES * shape.uniques.length;
+  const [old, mistaken] = [`${table.before} AS old`, `${table.after} AS mistaken`];
+  const { images, rows, condition } = {
+    change: {
+      images: ['old', 'mistaken'],
+      rows: `${old} JOIN ${mistaken}`,
+      condition: any(changed.map(wasChanged)),
+    },
+    putBack: { images: ['old'], rows: `${old} LEFT JOIN ${mistaken}`, condition: `mistaken.${ID} IS NULL` },
+    remove: { images: ['mistaken'], rows: `${mistaken} LEFT JOIN ${old}`, condition: `old.${ID} IS NULL` },
+  }[kind];
+  return sql`
+    INSERT INTO changes (${ID}, chain, step, tbl, kind, bytes)
+    SELECT ${ID}, ${ID}, ${step}, ${number}, '${kind}', ${images.map((image) => `${loggedBytes(image, shape.columns)} + ${overhead}`).join(' + ')}
+    FROM ${rows} USING (${ID})
+    WHERE ${range} AND ${condition}`;
 }

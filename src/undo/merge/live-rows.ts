@@ -12,15 +12,16 @@ import {
   textOfValue,
 } from '../base/column-sql.ts';
 import type { UndoSession } from '../base/session.ts';
-import { plainColumns } from '../base/table-shape.ts';
+import { sql } from '../base/sql.ts';
+import { named, plainColumns } from '../base/table-shape.ts';
 import { hasInvalidText, InvalidText } from '../base/valid-text.ts';
 import { ROW, type Workspace } from '../base/workspace.ts';
 import { INEXACT, rowsInBatch, type WorkingTables } from './working-tables.ts';
 
-/** The values of some columns in the rows of the alias `v`. `from` is a FROM clause in the workspace. */
+/** A query in the workspace for the distinct values of some columns. */
 export interface Values {
   readonly columns: readonly Column[];
-  readonly from: string;
+  readonly select: string;
 }
 
 /**
@@ -35,19 +36,17 @@ const tupleOf = (columns: readonly Column[], row: Rows[number]): string =>
 /** Yields conditions that together select the rows in which the columns `names` have these values. */
 export async function* conditionsFor(
   { db }: Workspace,
-  { columns, from }: Values,
+  { columns, select }: Values,
   names: readonly string[],
   batchRows: number,
 ): AsyncGenerator<string> {
   await db.run('DROP TEMPORARY TABLE IF EXISTS wanted');
   const count = await db.change(
-    `CREATE TEMPORARY TABLE wanted (${ROW} BIGINT PRIMARY KEY)
-      SELECT ROW_NUMBER() OVER () AS ${ROW}, d.* FROM (SELECT DISTINCT ${listOf('v', columns)} FROM ${from}) AS d`,
+    sql`
+      CREATE TEMPORARY TABLE wanted (${ROW} BIGINT PRIMARY KEY)
+      SELECT ROW_NUMBER() OVER () AS ${ROW}, chosen.* FROM (${select}) AS chosen`,
   );
-  const list = listOf(
-    '',
-    names.map((name) => ({ name })),
-  );
+  const list = listOf('', named(names));
   for (let first = 1; first <= count; first += batchRows) {
     const rows = await db.queryBytes(
       `SELECT ${columns.map((column) => textOfValue('', column))} FROM wanted WHERE ${ROW} BETWEEN ${first} AND ${first + batchRows - 1}`,
@@ -57,10 +56,12 @@ export async function* conditionsFor(
   }
 }
 
-export class LiveRows {
+export class LiveRows implements AsyncDisposable {
   readonly #workspace: Workspace;
   readonly #primary: UndoSession;
   readonly #locks: boolean;
+  /** The working tables that `lookUp` has created. */
+  readonly #found: string[] = [];
 
   /** With `locks`, the rows stay as they were read until the session's transaction ends. */
   constructor(workspace: Workspace, primary: UndoSession, locks: boolean) {
@@ -79,7 +80,7 @@ export class LiveRows {
     const { db } = this.#workspace;
     const { shape, live, merged, batchRows } = table;
     const location = table.location();
-    if (!location) return;
+    if (!location || names.some((name) => table.absentColumns().includes(name))) return;
     const plain = plainColumns(shape);
     const columns = plain.filter(({ name }) => !table.absentColumns().includes(name));
     const known = await db.number(`SELECT MAX(${ROW}) FROM ${live}`);
@@ -92,8 +93,7 @@ export class LiveRows {
         `${SELECT_BY_INDEX} COUNT(*), MAX(${loggedBytes('', columns)}), MAX(${hasInvalidText('', columns)}) ${from} ${locking}`,
       );
       if (Number(isInvalid)) throw new InvalidText(shape);
-      // A page has room for one more row than a batch of keys finds, so that one that is not full is the
-      // last.
+      // The extra row saves a query: a whole batch of keys then leaves the page short, which ends the loop.
       const page = rowsInBatch(shape, Number(largest)) + 1;
       for (let offset = 0, isFull = Number(total) > 0; isFull; offset += page) {
         const rows = await this.#primary.queryBytes(
@@ -119,12 +119,13 @@ export class LiveRows {
   async lookUp(table: TableName, names: readonly string[], values: Values): Promise<string> {
     const { db } = this.#workspace;
     const found = this.#workspace.newName('found');
+    this.#found.push(found);
     const columns = values.columns.map((column, at) => ({ ...column, name: names[at] ?? '' }));
     const renamed = values.columns.map(
-      (column, at) => `${of('v', column)} AS ${of('', columns[at] ?? column)}`,
+      (column, at) => `${of('chosen', column)} AS ${of('', columns[at] ?? column)}`,
     );
     await db.run(
-      `CREATE TABLE ${found} (KEY (${listOf('', columns)})) SELECT ${renamed} FROM ${values.from} LIMIT 0`,
+      `CREATE TABLE ${found} (KEY (${listOf('', columns)})) SELECT ${renamed} FROM (${values.select}) AS chosen LIMIT 0`,
     );
     for await (const condition of conditionsFor(this.#workspace, values, names, LOOKUP_ROWS)) {
       const rows = await this.#primary
@@ -136,6 +137,12 @@ export class LiveRows {
         await db.run(`INSERT INTO ${found} VALUES ${rows.map((row) => tupleOf(columns, row))}`);
     }
     return found;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    // An error here would hide the one that has ended the merge.
+    for (const table of this.#found)
+      await this.#workspace.db.run(`DROP TABLE ${table}`).catch(() => undefined);
   }
 }
 

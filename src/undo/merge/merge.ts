@@ -1,102 +1,82 @@
 /** Merges the reverse of the mistakes with the primary's present rows, in the workspace. */
 import { shownTable } from '../../mysql/sql/catalog.ts';
-import { matches } from '../base/column-sql.ts';
-import { CannotUndo, type UndoSession } from '../base/session.ts';
+import { listOf, matches } from '../base/column-sql.ts';
+import type { UndoSession } from '../base/session.ts';
+import { sql } from '../base/sql.ts';
 import { columnsNamed, namesOf } from '../base/table-shape.ts';
 import { ID, ROW } from '../base/workspace.ts';
-import { type ConstraintCheck, ConstraintChecks } from './constraint-checks.ts';
-import type { Journal, TableStep } from './journal.ts';
-import { LiveRows } from './live-rows.ts';
-import { isInRange, type PartRange, StepReversal } from './revert-rows.ts';
+import { isInParts, type Journal, mayChange, type PartRange, type TableStep } from './changes.ts';
+import { checkConstraints } from './check-constraints.ts';
+import { ConstraintStatements } from './constraint-sql.ts';
+import { LiveRows, type Values } from './live-rows.ts';
+import { revertStep } from './revert-sql.ts';
 import type { WorkingTables } from './working-tables.ts';
+
+export interface Merged {
+  /** The tables that have changes in the parts. */
+  readonly tables: readonly WorkingTables[];
+  /** For each of them, the last ROW that was read with an exclusive lock, if the merge has locked rows. */
+  readonly lastExclusiveRows: ReadonlyMap<WorkingTables, number>;
+  /** True if a row lacks its parent, and its conflict depends on whether it had one before its step. */
+  readonly lacksParents: boolean;
+}
 
 /**
  * Leaves the primary's rows in the `live` tables, the wanted rows in the `merged` ones, and each row's
- * outcome in `changes`. With `locks`, the rows are locked on the primary. Returns the tables that have
- * changes.
+ * outcome in `changes`. With `locks`, the rows are locked on the primary.
  */
 export async function merge(
   journal: Journal,
   primary: UndoSession,
   parts: PartRange,
   locks: boolean,
-): Promise<WorkingTables[]> {
+): Promise<Merged> {
   const { db, say } = journal.workspace;
-  const live = new LiveRows(journal.workspace, primary, locks);
-  const inRange = isInRange('c', parts);
-  await db.run(
-    `UPDATE changes AS c SET state = NULL, conflict = NULL, ${ROW} = NULL WHERE ${inRange} AND state IS NOT NULL`,
-  );
+  await using live = new LiveRows(journal.workspace, primary, locks);
+  await clear(journal, parts);
   const due = new Set(
-    (await db.run(`SELECT DISTINCT tbl, step FROM changes AS c WHERE ${inRange}`)).map(String),
+    (await db.run(`SELECT DISTINCT tbl, step FROM changes WHERE ${isInParts(parts)}`)).map(String),
   );
-  const steps = journal.steps.map((all) =>
-    all.filter(({ table, step }) => due.has(`${table.number},${step}`)),
-  );
-  const tables = [...new Set(steps.flat().map(({ table }) => table))];
-  for (const { live: copy, merged } of journal.tables)
-    for (const name of [copy, merged])
-      if (await db.number(`SELECT 1 FROM ${name} LIMIT 1`)) await db.run(`TRUNCATE ${name}`);
-  for (const table of tables) {
+  const steps = journal.steps.flat().filter(({ table, step }) => due.has(`${table.number},${step}`));
+  const byTable = Map.groupBy(steps, ({ table }) => table);
+  const lastExclusiveRows = new Map<WorkingTables, number>();
+  for (const [table, own] of byTable) {
     say(`reading the present rows of ${shownTable(table.shape)}`);
-    const { key } = table.shape;
-    const columns = columnsNamed(table.shape, namesOf(key));
-    for (const side of [table.after, table.before]) {
-      const from = `changes AS c STRAIGHT_JOIN ${side} AS v ON v.${ID} = c.${ID} WHERE c.tbl = ${table.number} AND ${inRange}
-        AND NOT EXISTS (SELECT 1 FROM ${table.live} AS l WHERE ${matches('l', key, 'v')})`;
-      await live.copy(table, namesOf(key), { columns, from }, 'UPDATE');
-    }
+    for (const keys of keysToRead(table, own, parts))
+      await live.copy(table, namesOf(table.shape.key), keys, 'UPDATE');
+    lastExclusiveRows.set(table, await db.number(`SELECT MAX(${ROW}) FROM ${table.live}`));
   }
   say('merging the old rows with the later writes');
-  for (const step of steps.filter(({ length }) => length > 0)) await mergeStep(journal, live, step, parts);
-  return tables;
+  for (const [table, own] of byTable) {
+    const statements = own.flatMap((step) => revertStep(step, parts, step === own.at(-1)));
+    if (own.length > 1) statements.push(...new ConstraintStatements(table, parts).dropEqualRows());
+    for (const statement of statements) await db.run(statement);
+  }
+  const lacksParents = await checkConstraints(journal, live, steps, parts);
+  return { tables: [...byTable.keys()], lastExclusiveRows, lacksParents };
 }
 
-/** Reverts a step, and then takes back the rows that violate a constraint. */
-async function mergeStep(
-  journal: Journal,
-  live: LiveRows,
-  step: readonly TableStep[],
-  parts: PartRange,
-): Promise<void> {
-  const { db } = journal.workspace;
-  const reversals = step.map((one) => new StepReversal(db, one, parts));
-  const constraints = new ConstraintChecks(journal, live, step, parts);
-  const checks = constraints.all();
-  for (const reversal of reversals) {
-    await reversal.decide();
-    await reversal.adoptExactJson();
-    if (checks.length > 0) await reversal.save();
-    await reversal.revert();
-  }
-  await blockViolations(db, checks, reversals);
-  for (const table of constraints.created) await db.run(`DROP TABLE ${table}`);
+async function clear({ workspace: { db }, tables }: Journal, parts: PartRange): Promise<void> {
+  await db.run(sql`
+    UPDATE changes SET state = NULL, conflict = NULL, foreign_key = NULL, old_again = NULL, ${ROW} = NULL
+    WHERE ${isInParts(parts)} AND state IS NOT NULL`);
+  for (const { live, merged } of tables)
+    for (const name of [live, merged])
+      if (await db.number(`SELECT 1 FROM ${name} LIMIT 1`)) await db.run(`TRUNCATE ${name}`);
 }
 
-/** Each round reads all changes, and may block only one more row. */
-const MAX_ROUNDS = 100;
-
-/** A blocked row can make others violate a constraint, so the checks are repeated until they find none. */
-async function blockViolations(
-  db: UndoSession,
-  checks: readonly ConstraintCheck[],
-  reversals: readonly StepReversal[],
-): Promise<void> {
-  const statements: string[] = [];
-  for (const { conflict, prepare } of checks)
-    for (const from of await prepare())
-      statements.push(
-        `UPDATE (SELECT DISTINCT c.${ID} FROM ${from}) AS found STRAIGHT_JOIN changes ON changes.${ID} = found.${ID}
-          SET state = 'blocked', conflict = '${conflict}'`,
-      );
-  for (let at = 0, passed = 0, rounds = 0; passed < statements.length; at = (at + 1) % statements.length) {
-    const isBlocked = (await db.change(String(statements[at]))) > 0;
-    passed = isBlocked ? 0 : passed + 1;
-    rounds += Number(isBlocked);
-    if (rounds > MAX_ROUNDS + statements.length)
-      throw new CannotUndo(
-        'a conflict leads to a long chain of others, as when all keys have shifted by one',
-      );
-    if (isBlocked) for (const reversal of reversals) await reversal.restoreBlocked();
-  }
+/** Selects the keys that the rows had after the steps, and then the other keys that they had before. */
+export function keysToRead(table: WorkingTables, steps: readonly TableStep[], parts: PartRange): Values[] {
+  const { key } = table.shape;
+  const columns = columnsNamed(table.shape, namesOf(key));
+  const keysIn = (side: string): Values => ({
+    columns,
+    select: sql`
+      SELECT DISTINCT ${listOf('recorded', key)} FROM changes
+        STRAIGHT_JOIN ${side} AS recorded ON recorded.${ID} = changes.${ID}
+      WHERE changes.tbl = ${table.number} AND ${isInParts(parts)}
+        AND NOT EXISTS (SELECT 1 FROM ${table.live} AS live WHERE ${matches('live', key, 'recorded')})`,
+  });
+  const hasOldKeys = steps.some((step) => step.kinds.has('putBack') || mayChange(step, namesOf(key)));
+  return [keysIn(table.after), ...(hasOldKeys ? [keysIn(table.before)] : [])];
 }

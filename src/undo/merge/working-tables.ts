@@ -1,10 +1,15 @@
-/** The working tables for one live table. They all have that table's present columns, but no unique keys. */
+/**
+ * Defines the working tables for one live table. They all have that table's present columns. Its unique keys
+ * are not enforced in them, except for its primary key in `live`.
+ */
 import { shownTable, type TableName } from '../../mysql/sql/catalog.ts';
 import { bytesOf } from '../../seed/copy/raw-bytes-session.ts';
 import { indexOn } from '../base/column-sql.ts';
-import { CannotUndo } from '../base/session.ts';
-import { type ForeignKey, isSameTable, lineWithout, type TableShape } from '../base/table-shape.ts';
+import { CannotUndo, excludeAdvice } from '../base/session.ts';
+import { type ForeignKey, isSameTable, named, passiveLines, type TableShape } from '../base/table-shape.ts';
+import type { Trace } from '../base/trace-table.ts';
 import { ID, ROW, type Workspace } from '../base/workspace.ts';
+import type { RecordedRows } from '../record/recording.ts';
 
 /** A table as the undo will write to it, which may be only after it has been created or altered. */
 export interface UndoTarget {
@@ -13,12 +18,28 @@ export interface UndoTarget {
   readonly location: () => TableName | undefined;
   /** The names of the columns that have not been added yet. */
   readonly absentColumns: () => readonly string[];
-  /** True if clients cannot use the table's reverted rows before the undo has ended. */
+  /**
+   * True if the mistakes have dropped the table, or have done nothing to it but drop columns. Such rows are
+   * committed in parts without the user's consent, because the table or the columns were missing anyway.
+   */
   readonly isRecreated: boolean;
+  /** The recorded rows of each step, oldest first, with what DDL has done to the table since. */
+  readonly recorded: readonly RecordedStep[];
+}
+
+export interface RecordedStep extends Pick<RecordedRows, 'step' | 'before' | 'after'> {
+  readonly ranges: readonly Pick<RecordedRows, 'firstId' | 'lastId'>[];
+  readonly trace: Trace;
 }
 
 /** The column of `live` that marks a row whose JSON could not be copied exactly. */
 export const INEXACT = '_undo_inexact';
+
+/**
+ * The column of `merged` that marks a row whose key the undo has given to another row. The earlier mistakes
+ * were made to that other row.
+ */
+export const DISPLACED = '_undo_displaced';
 
 export interface WorkingTables extends UndoTarget {
   readonly number: number;
@@ -29,8 +50,6 @@ export interface WorkingTables extends UndoTarget {
   readonly live: string;
   /** The same rows with the steps reverted so far. */
   readonly merged: string;
-  /** The rows of `merged` as they were before the current step, to which a conflict returns them. */
-  readonly saved: string;
   /** A table with exactly the live columns, through which rows become row events. */
   readonly encoder: string;
   /** The number of rows to handle in one statement, so that it takes a few MiB. */
@@ -44,9 +63,7 @@ export async function createWorkingTables(
   foreignKeys: readonly ForeignKey[],
 ): Promise<WorkingTables> {
   const { shape } = target;
-  const columns = shape.columns.map(({ line }) =>
-    lineWithout(line, String.raw`(?:AUTO_INCREMENT|ON UPDATE CURRENT_TIMESTAMP(?:\(\d\))?)`),
-  );
+  const columns = passiveLines(shape);
   const create = async (purpose: string, ...more: readonly string[]): Promise<string> => {
     const name = workspace.newName(purpose);
     const items = [...columns, ...new Set(more.map(bytesOf))];
@@ -55,7 +72,7 @@ export async function createWorkingTables(
     );
     return name;
   };
-  const keyOn = (names: readonly string[]): string => `KEY ${indexOn(names.map((name) => ({ name })))}`;
+  const keyOn = (names: readonly string[]): string => `KEY ${indexOn(named(names))}`;
   const referenced = foreignKeys.flatMap((one) =>
     isSameTable(one.parent, shape) ? keyOn(one.parentColumns) : [],
   );
@@ -72,8 +89,14 @@ export async function createWorkingTables(
       `${INEXACT} BOOL`,
       `UNIQUE ${indexOn(shape.key)}`,
     ),
-    merged: await create('merged', `${ROW} BIGINT PRIMARY KEY`, ...uniques, ...referenced, ...referring),
-    saved: await create('saved', `${ROW} BIGINT PRIMARY KEY`),
+    merged: await create(
+      'merged',
+      `${ROW} BIGINT PRIMARY KEY`,
+      `${DISPLACED} BOOL`,
+      ...uniques,
+      ...referenced,
+      ...referring,
+    ),
     encoder: await create('encoder'),
     batchRows: 1,
   };
@@ -91,6 +114,7 @@ export function rowsInBatch(table: TableName, largestBytes: number): number {
   if (largestBytes > MAX_ROW_BYTES)
     throw new CannotUndo(
       `a row of ${shownTable(table)} takes over ${MAX_ROW_BYTES / 2 ** 20} MiB with its old and new values`,
+      excludeAdvice(table),
     );
   return Math.min(Math.ceil(BATCH.bytes / (largestBytes || 1)), BATCH.rows);
 }

@@ -21,8 +21,8 @@ type Channel = 'restore' | 'rewritten';
 
 const FAILED_TRANSACTION = /failed executing transaction '([\w:-]+)'/;
 /**
- * How often in a row a failure without a GTID is repeated. When a new file follows the failed transaction,
- * the coordinator can replace the worker's error by one that names none.
+ * The number of consecutive retries after an applier error that names no GTID. If another relay log follows
+ * the failed transaction, the coordinator thread can replace the worker's error by such an error.
  */
 const MAX_UNNAMED_FAILURES = 5;
 
@@ -44,7 +44,8 @@ export class Applier {
   /** Applies the next transactions of the log, up to the GTID `before` or the end. Throws CannotUndo. */
   async apply(gtids: GtidSet, before: string | undefined): Promise<void> {
     const until = before ? `UNTIL SQL_BEFORE_GTIDS = ${quoteText(before)}` : '';
-    // Apart from the few retries, each round applies a candidate, and none is applied twice.
+    // This loop ends because, apart from a bounded number of retries, each further round applies one of
+    // `#candidates` in its rewritten form and removes it from that map.
     for (let unnamed = 0; ; ) {
       if (!this.#isOpen) await this.#open('restore', this.#files);
       this.#isOpen = true;

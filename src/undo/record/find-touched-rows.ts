@@ -2,8 +2,9 @@
  * Finds the keys of the rows that mistaken row events are about to change. MySQL 8 does not log cascades, so
  * the children of those rows are added. Some of the rows may turn out to stay as they are.
  */
+import { TYPE_AT } from '../../mysql/binlog/event-format.ts';
 import type { RowEvent } from '../../mysql/binlog/read-row-events.ts';
-import { isSameValue, type RowChange, rowsIn } from '../../mysql/binlog/row-images.ts';
+import { isSameValue, ROW_KINDS, type RowChange, rowsIn } from '../../mysql/binlog/row-images.ts';
 import type { RowTarget } from '../../mysql/binlog/write-row-events.ts';
 import { quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
 import { indexOn, listOf, matches } from '../base/column-sql.ts';
@@ -12,6 +13,7 @@ import {
   columnsNamed,
   type ForeignKey,
   isSameTable,
+  named,
   namesOf,
   readShape,
   type TableShape,
@@ -45,12 +47,20 @@ export class TouchedRowFinder {
     this.#foreignKeys = foreignKeys;
   }
 
-  /** Call this before the events are applied. The result includes excluded tables. */
+  /**
+   * Returns the keys for each table that the events can change, also for an excluded one. Call it before the
+   * events are applied, while the children are still there.
+   */
   async find(events: AsyncIterable<RowEvent>): Promise<TouchedRows[]> {
     const { db } = this.#recording.workspace;
     // A row can be changed several times, and its key is needed once.
     await db.run("SET rbr_exec_mode = 'IDEMPOTENT'");
-    for await (const event of events) await this.#addKeysOf(event);
+    for await (const one of events) {
+      const table = { schema: one.map.database, name: one.map.table };
+      const isInsert = ROW_KINDS[one.event.readUInt8(TYPE_AT)] === 'insert';
+      if (!isInsert && this.#recording.newTables.has(quoteTable(table))) this.#recording.noteLossIn(table);
+      await this.#addKeysOf(one);
+    }
     await db.sendRows();
     for (let isGrowing = true; isGrowing; ) {
       isGrowing = false;
@@ -102,12 +112,12 @@ export class TouchedRowFinder {
     const known = (): number => Number(child.mayDelete) + child.mayChange.size;
     const knownBefore = known();
     child.mayDelete ||= Boolean(isDeleted);
-    // ON DELETE SET NULL changes the columns too, but those cannot be in a key.
+    // ON DELETE SET NULL also changes the referring columns. It cannot change those in the child's primary
+    // key, because they are NOT NULL.
     const mayBeSetNull = lower(foreignKey.columns).filter(
       (name) => !lower(namesOf(child.shape.key)).includes(name),
     );
     for (const name of isUpdated ? lower(foreignKey.columns) : mayBeSetNull) child.mayChange.add(name);
-    const named = (names: readonly string[]) => names.map((name) => ({ name }));
     const added = await this.#recording.workspace.db.change(
       `INSERT IGNORE INTO ${child.keys} SELECT ${listOf('c', child.shape.key)} FROM ${parent.keys} AS k
         STRAIGHT_JOIN ${quoteTable(parent.shape)} AS p ON ${matches('k', parent.shape.key, 'p')}
@@ -116,19 +126,36 @@ export class TouchedRowFinder {
     return added > 0 || known() > knownBefore;
   }
 
-  /** Returns undefined for an excluded table that has no usable key. */
+  /**
+   * Returns the entry for a table, and creates it on first use. Returns undefined for an excluded or new
+   * table without a usable key, and for a new table whose changes cannot cascade into an old one.
+   */
   async #touched(table: TableName): Promise<TouchedRows | undefined> {
     const name = quoteTable(table);
     if (!this.#found.has(name)) this.#found.set(name, await this.#begin(table));
     return this.#found.get(name);
   }
 
+  /** True if the table, or one that refers to it directly or through others, is older than the mistakes. */
+  #reachesOldTable(table: TableName): boolean {
+    const reached = new Set([quoteTable(table)]);
+    for (const name of reached)
+      for (const { parent, child } of this.#foreignKeys)
+        if (quoteTable(parent) === name) reached.add(quoteTable(child));
+    return !reached.isSubsetOf(this.#recording.newTables);
+  }
+
   async #begin(table: TableName): Promise<TouchedRows | undefined> {
-    const { workspace } = this.#recording;
+    const { workspace, newTables } = this.#recording;
+    // A dump inserts all its rows into new tables. Their keys matter only if they can cascade into an old
+    // one.
+    const cascades = ({ parent, child, followsDelete, followsUpdate }: ForeignKey): boolean =>
+      isSameTable(parent, table) && (followsDelete || followsUpdate) && this.#reachesOldTable(child);
+    if (newTables.has(quoteTable(table)) && !this.#foreignKeys.some(cascades)) return undefined;
     const shape = await readShape(workspace.db, table);
     if (!shape) throw new CannotUndo(`the restored data lack ${shownTable(table)}`);
     // Refuse a table without a key now, unless it is excluded.
-    if (!this.#recording.isExcluded(shape)) await this.#recording.copiesFor('before', shape);
+    if (!this.#recording.isLeftOut(shape)) await this.#recording.copiesFor('before', shape);
     if (shape.key.length === 0 || shape.key.some(({ prefix }) => prefix)) return undefined;
     const keys = workspace.newName('keys');
     await workspace.db.run(
@@ -139,7 +166,7 @@ export class TouchedRowFinder {
 }
 
 /** Returns the columns that an update changes, or may change because its image lacks their old values. */
-const changedAmong = (places: readonly number[], { before, after }: RowChange): number[] =>
+export const changedAmong = (places: readonly number[], { before, after }: RowChange): number[] =>
   before && after
     ? places.filter((place) => after[place] !== undefined && !isSameValue(before[place], after[place]))
     : [];

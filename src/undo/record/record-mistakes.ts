@@ -1,27 +1,37 @@
 /** Replays the mistakes on the restored copy, and records what each changes. */
-import { type ForeignKey, readForeignKeys } from '../base/table-shape.ts';
-import { DDL_RECORDERS } from './record-ddl.ts';
-import { type Completion, recordRowChanges } from './record-rows.ts';
+import { DROP_RECORDERS } from './record-drops.ts';
+import { RebuildRecorder } from './record-rebuilds.ts';
+import { type Completion, recordRowChanges, type Step } from './record-rows.ts';
 import type { Recording } from './recording.ts';
-import { type RelayLogs, Replay } from './replay-in-steps.ts';
+import { type RelayLogs, Replay, type Stretch } from './replay-in-steps.ts';
 
-/** Each stretch of mistakes is recorded by itself, or the good transactions between them would be too. */
+/** The replay stops around each step, so that the good transactions between two mistakes are not recorded. */
 export async function recordMistakes(recording: Recording, logs: RelayLogs): Promise<void> {
   const { db, say } = recording.workspace;
   const replay = new Replay(db, logs);
-  let foreignKeys: readonly ForeignKey[] | undefined;
+  const rebuilds = new RebuildRecorder(recording);
+  const begin = async (stretch: Stretch, step: Step): Promise<Completion[]> => {
+    const { mistake } = stretch;
+    if (!mistake || mistake.kind === 'rename') return [];
+    switch (mistake.kind) {
+      case 'rows':
+        return recordRowChanges(recording, step, replay.rowEventsOf(stretch));
+      case 'truncate':
+      case 'dropTables':
+      case 'dropDatabase':
+      case 'dropColumns':
+        return DROP_RECORDERS[mistake.kind](recording, step, mistake.tables);
+      default:
+        await rebuilds[mistake.kind](mistake);
+        return [];
+    }
+  };
   for (const [index, stretch] of logs.stretches.entries()) {
     const { mistake } = stretch;
-    let completions: Completion[] = [];
-    const step = { step: index, time: mistake?.time ?? '' };
     if (mistake) say(`replaying the mistake ${mistake.gtid}, to see what it has changed`);
-    if (mistake?.kind === 'rows') {
-      foreignKeys ??= await readForeignKeys(db);
-      completions = await recordRowChanges(recording, step, foreignKeys, replay.rowEventsOf(stretch));
-    } else if (mistake && mistake.kind !== 'rename')
-      completions = await DDL_RECORDERS[mistake.kind](recording, step, mistake.tables);
+    const completions = await begin(stretch, { step: index, time: mistake?.time ?? '' });
     await replay.apply(stretch);
-    if (stretch.mayHaveDdl) foreignKeys = undefined;
+    if (stretch.mayHaveDdl) recording.forgetForeignKeys();
     for (const complete of completions) await complete();
   }
 }

@@ -5,7 +5,7 @@ import { quoteName } from '../../mysql/sql/quote.ts';
 import { asCreated } from '../../seed/copy/create-stored-objects.ts';
 import { readStoredObjectsIn } from '../../seed/copy/read-stored-objects.ts';
 import { matches, of } from '../base/column-sql.ts';
-import { type ForeignKey, hasKeyword, type TableShape } from '../base/table-shape.ts';
+import { hasKeyword, type TableShape } from '../base/table-shape.ts';
 import { ID, WORKSPACE } from '../base/workspace.ts';
 import { mayChangeKey, TouchedRowFinder, type TouchedRows } from './find-touched-rows.ts';
 import type { RecordedRows, Recording } from './recording.ts';
@@ -21,12 +21,11 @@ const INSERTED = -1;
 export async function recordRowChanges(
   recording: Recording,
   step: Step,
-  foreignKeys: readonly ForeignKey[],
   events: AsyncIterable<RowEvent>,
 ): Promise<Completion[]> {
   const completions: Completion[] = [];
-  for (const touched of await new TouchedRowFinder(recording, foreignKeys).find(events)) {
-    if (!recording.isExcluded(touched.shape))
+  for (const touched of await new TouchedRowFinder(recording, await recording.foreignKeys()).find(events)) {
+    if (!recording.isLeftOut(touched.shape))
       completions.push(await recordTouchedRows(recording, step, touched));
     await recording.workspace.db.run(`DROP TABLE ${touched.keys}`);
   }
@@ -45,9 +44,11 @@ async function recordTouchedRows(
     await recording.copiesFor('before', shape),
     await recording.copiesFor('after', shape),
   ];
-  const { ids, byKey, firstId, lastId } = await recording.numberRows(shape, `${keys} AS t`);
+  const numbered = await recording.numberRows(shape, `${keys} AS t`);
+  const { ids, byKey, firstId, lastId } = numbered;
   const range = { ...step, before, after, firstId, lastId };
   await recording.copyRows(before, `i.${ID}`, byKey);
+  await recording.recordOrphans(before, numbered);
   if (mayChangeKey(touched)) await markRows(recording, shape, byKey);
   return async () => {
     recording.rows.push(range);
@@ -101,8 +102,10 @@ export async function recordAllRows(
 ): Promise<Completion> {
   const before = await recording.copiesFor('before', shape);
   const empty = await recording.copiesFor('after', shape);
-  const { ids, byKey, firstId, lastId } = await recording.numberRows(shape, `${quoteTable(shape)} AS t`);
+  const numbered = await recording.numberRows(shape, `${quoteTable(shape)} AS t`);
+  const { ids, byKey, firstId, lastId } = numbered;
   await recording.copyRows(before, `i.${ID}`, byKey);
+  await recording.recordOrphans(before, numbered);
   return async () => {
     const after = shapeAfter ? await recording.copiesFor('after', await shapeAfter()) : empty;
     if (shapeAfter) await recording.copyRows(after, `i.${ID}`, byKey);

@@ -1,14 +1,20 @@
-/** What the mistakes have changed, as recorded on the restored copy while they are replayed. */
+/** What the mistakes have changed, as read from the binary log or recorded on a restored copy. */
 import type { UndoTable } from '../../api/undo.ts';
+import { isMissing } from '../../mysql/accounts/tenant-owners-table.ts';
 import { quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
+import { quoteText } from '../../mysql/sql/quote.ts';
 import type { Bytes } from '../../seed/copy/raw-bytes-session.ts';
 import type { StoredObject } from '../../seed/copy/read-stored-objects.ts';
-import { copiesOf, indexOn, listOf, matches } from '../base/column-sql.ts';
-import { CannotUndo } from '../base/session.ts';
+import { copiesOf, hasValues, indexOn, listOf, matches } from '../base/column-sql.ts';
+import { sql } from '../base/sql.ts';
 import {
+  assertMergeable,
   columnsNamed,
   type ForeignKey,
+  isSameTable,
+  named,
   namesOf,
+  readForeignKeys,
   type ShapedColumn,
   type TableShape,
 } from '../base/table-shape.ts';
@@ -22,8 +28,9 @@ export interface RowCopies {
 }
 
 /**
- * The rows of one table that one step may have changed. A step is a stretch of mistakes. A row has the same
- * ID before and after it, from `firstId` to `lastId`, and is missing where it did not exist.
+ * The rows of one table that one step may have changed. A step is one mistaken DDL statement, or mistaken row
+ * changes that follow each other in the log. A row has the same ID before and after it, from `firstId` to
+ * `lastId`, and is missing where it did not exist.
  */
 export interface RecordedRows {
   readonly step: number;
@@ -43,7 +50,10 @@ export interface NumberedRows extends Pick<RecordedRows, 'firstId' | 'lastId'> {
 
 export interface DroppedTable {
   readonly shape: TableShape;
+  readonly time: string;
+  /** The foreign keys from the table to its parents, and those from other tables to it. */
   readonly foreignKeys: readonly ForeignKey[];
+  readonly childKeys: readonly ForeignKey[];
   /** The defaults of FLOAT columns, which the table's definition rounds, as clauses of ALTER TABLE. */
   readonly exactDefaults: readonly Bytes[];
   readonly triggers: readonly StoredObject[];
@@ -57,29 +67,106 @@ export interface DroppedColumn {
   readonly predecessors: readonly string[];
 }
 
+/** The name of a view, routine or event. */
+export type ObjectName = Pick<StoredObject, 'kind' | 'schema' | 'name'>;
+
+export const isSameObject = (one: ObjectName, other: ObjectName): boolean =>
+  one.kind === other.kind &&
+  one.schema === other.schema &&
+  // Only the name of a view can depend on letter case.
+  (one.kind === 'VIEW' ? one.name === other.name : one.name.toLowerCase() === other.name.toLowerCase());
+
+/** The working table of the recorded rows that lacked their parent already before their step. */
+export const ORPHANS = 'orphans';
+
+/**
+ * Returns the SQL literal that identifies a foreign key in ORPHANS. It lists the referring columns, because
+ * the key and its parent table can both be renamed.
+ */
+export const orphanKey = ({ columns }: Pick<ForeignKey, 'columns'>): string =>
+  quoteText(columns.join().toLowerCase());
+
 export class Recording {
   readonly workspace: Workspace;
   readonly rows: RecordedRows[] = [];
   readonly databases: { readonly name: string; readonly statement: Bytes }[] = [];
   readonly tables: DroppedTable[] = [];
   readonly columns: DroppedColumn[] = [];
-  /** The routines, views and events of the dropped databases. */
+  /** The tables that have lost columns, before and after that. */
+  readonly alterations: { readonly time: string; readonly before: TableShape; readonly after: TableShape }[] =
+    [];
+  /** The AUTO_INCREMENT counters of truncated tables, if they were above the rows' IDs. */
+  readonly counters: { readonly time: string; readonly table: TableName; readonly counter: string }[] = [];
+  /** The GTIDs of the mistakes that have created a table. */
+  readonly creations = new Set<string>();
+  /** The quoted names of the tables that the mistakes have dropped or created. Later rows in them are new. */
+  readonly newTables = new Set<string>();
+  /** The routines, views and events that the mistakes have created or altered. */
+  readonly newObjects: ObjectName[] = [];
+  /** The routines, views and events that the mistakes have dropped or altered, as they were before. */
   readonly objects: StoredObject[] = [];
   /** Those of the events that were enabled. */
   readonly enabledEvents = new Set<StoredObject>();
   /** The namespace of the tenant that owned each database of a dropped table, or '' if none did. */
   readonly owners = new Map<string, string>();
-  /** The statements that the user has to run afterwards. */
-  readonly statements: string[] = [];
-  #lastId = 0;
+  /** What the user must know about the recording, in whole sentences. */
+  readonly notes = new Set<string>();
+  /** The highest ID that a row has got so far. */
+  lastId = 0;
+  #foreignKeys: readonly ForeignKey[] | undefined;
   readonly #excluded: readonly UndoTable[];
   readonly #unmet: Set<UndoTable>;
   readonly #copies = new Map<string, RowCopies>();
 
-  constructor(workspace: Workspace, excluded: readonly UndoTable[]) {
+  private constructor(workspace: Workspace, excluded: readonly UndoTable[]) {
     this.workspace = workspace;
     this.#excluded = excluded;
     this.#unmet = new Set(excluded);
+  }
+
+  static async open(workspace: Workspace, excluded: readonly UndoTable[]): Promise<Recording> {
+    await workspace.db.run(`CREATE TABLE ${ORPHANS} (${ID} BIGINT, columns TEXT, KEY (${ID}))`);
+    return new Recording(workspace, excluded);
+  }
+
+  /** True if the table's rows are not recorded, because it is excluded or is kept aside as a whole. */
+  isLeftOut(table: TableName): boolean {
+    return this.isExcluded(table) || this.newTables.has(quoteTable(table));
+  }
+
+  /** Tells the user that a mistake has removed or overwritten data of a new table. */
+  noteLossIn(table: TableName): void {
+    this.notes.add(
+      `The transactions have also removed or changed data in the new ${shownTable(table)}. That is not reverted.`,
+    );
+  }
+
+  /** Returns the foreign keys of the restored copy. They are cached until `forgetForeignKeys` is called. */
+  async foreignKeys(): Promise<readonly ForeignKey[]> {
+    this.#foreignKeys ??= await readForeignKeys(this.workspace.db);
+    return this.#foreignKeys;
+  }
+
+  forgetForeignKeys(): void {
+    this.#foreignKeys = undefined;
+  }
+
+  /** Finds the copied rows that lack a parent on the restored copy. Call it before their step is applied. */
+  async recordOrphans({ table, shape }: RowCopies, { firstId, lastId }: NumberedRows): Promise<void> {
+    const { db } = this.workspace;
+    for (const foreignKey of await this.foreignKeys()) {
+      const columns = columnsNamed({ columns: storedColumns(shape) }, foreignKey.columns);
+      if (!isSameTable(foreignKey.child, shape) || columns.length < foreignKey.columns.length) continue;
+      const children = sql`
+        INSERT INTO ${ORPHANS} SELECT ${ID}, ${orphanKey(foreignKey)} FROM ${table} AS child
+        WHERE ${ID} BETWEEN ${firstId} AND ${lastId} AND ${hasValues('child', columns)}`;
+      const isParent = matches('parent', named(foreignKey.parentColumns), 'child', columns);
+      await db
+        .run(
+          `${children} AND NOT EXISTS (SELECT 1 FROM ${quoteTable(foreignKey.parent)} AS parent WHERE ${isParent})`,
+        )
+        .catch((error: unknown) => (isMissing(error) ? db.run(children) : Promise.reject(error)));
+    }
   }
 
   isExcluded({ schema, name }: TableName): boolean {
@@ -93,19 +180,22 @@ export class Recording {
     return [...this.#unmet];
   }
 
-  /** Returns the working table for rows of this shape. Steps share it, because there can be thousands. */
-  async copiesFor(moment: 'before' | 'after', shape: TableShape): Promise<RowCopies> {
-    const obstacle = obstacleIn(shape);
-    if (obstacle)
-      throw new CannotUndo(
-        `${shownTable(shape)} ${obstacle}, so its rows cannot be merged. Leave it out with --exclude`,
-      );
+  /**
+   * Returns the working table for rows of this shape. Steps share it, because there can be thousands. It
+   * takes the types of its columns from the table `model` on the private server.
+   */
+  async copiesFor(
+    moment: 'before' | 'after',
+    shape: TableShape,
+    model = quoteTable(shape),
+  ): Promise<RowCopies> {
+    assertMergeable(shape);
     const key = JSON.stringify([moment, quoteTable(shape), shape.key, shape.columns]);
     const known = this.#copies.get(key);
     if (known) return known;
     const copies = { table: this.workspace.newName(`recorded_${moment}`), shape };
     await this.workspace.db.run(
-      `CREATE TABLE ${copies.table} (${ID} BIGINT PRIMARY KEY) SELECT ${listOf('', storedColumns(shape))} FROM ${quoteTable(shape)} LIMIT 0`,
+      `CREATE TABLE ${copies.table} (${ID} BIGINT PRIMARY KEY) SELECT ${listOf('', storedColumns(shape))} FROM ${model} LIMIT 0`,
     );
     this.#copies.set(key, copies);
     return copies;
@@ -115,14 +205,14 @@ export class Recording {
   async numberRows(shape: TableShape, from: string): Promise<NumberedRows> {
     await this.#assertValidText(shape, columnsNamed(shape, namesOf(shape.key)), from);
     const ids = this.workspace.newName('ids');
-    const firstId = this.#lastId + 1;
+    const firstId = this.lastId + 1;
     const key = listOf('t', shape.key);
-    this.#lastId += await this.workspace.db.change(
+    this.lastId += await this.workspace.db.change(
       `CREATE TABLE ${ids} (PRIMARY KEY (${ID}), KEY ${indexOn(shape.key)})
-        SELECT ${this.#lastId} + ROW_NUMBER() OVER (ORDER BY ${key}) AS ${ID}, ${key} FROM ${from}`,
+        SELECT ${this.lastId} + ROW_NUMBER() OVER (ORDER BY ${key}) AS ${ID}, ${key} FROM ${from}`,
     );
     const byKey = `${ids} AS i STRAIGHT_JOIN ${quoteTable(shape)} AS t ON ${matches('i', shape.key, 't')}`;
-    return { ids, byKey, firstId, lastId: this.#lastId };
+    return { ids, byKey, firstId, lastId: this.lastId };
   }
 
   /** Copies rows of the alias `t`, and returns their number. `from` is the FROM clause. */
@@ -144,9 +234,3 @@ export class Recording {
 /** Stored generated columns are recorded too, to see whether they can be computed again. */
 const storedColumns = ({ columns }: TableShape): ShapedColumn[] =>
   columns.filter(({ generated }) => generated !== 'virtual');
-
-function obstacleIn({ engine, key }: TableShape): string | undefined {
-  if (engine !== 'InnoDB') return 'is not an InnoDB table';
-  if (key.length === 0) return 'has no primary key';
-  return key.some(({ prefix }) => prefix) ? 'has a primary key on the prefix of a column' : undefined;
-}

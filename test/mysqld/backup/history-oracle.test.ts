@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import type { HistoryQuery } from '../../../src/api/history.ts';
 import { microTimestamp } from '../../../src/api/timestamp.ts';
 import { searchHistory } from '../../../src/backup/history/command.ts';
 import { parseQuery } from '../../../src/backup/history/query.ts';
@@ -13,6 +14,7 @@ import { readSettings } from '../../../src/backup/job/settings.ts';
 import { eventually } from '../../support/eventually.ts';
 import { Random, SEED } from '../../support/random.ts';
 import { changeText, summariesOf } from '../../support/summaries.ts';
+import { caughtUp } from '../support/content.ts';
 import { writable } from '../support/defaults.ts';
 import { ACCESS, Machine, membersOf, stateOf } from '../support/group.ts';
 import { atLeast, without } from '../support/installation.ts';
@@ -117,7 +119,7 @@ describe('the history of a group', { skip: noMysqlbinlog || without('compressed 
     );
   });
 
-  test("kubectl mysql history lists the same transactions from the members' binary logs as mysqlbinlog prints, newest first", async () => {
+  function search(query: Partial<HistoryQuery>) {
     const [primary] = survivors;
     const settings = readSettings({
       CLUSTER_NAMESPACE: 'shop',
@@ -127,7 +129,12 @@ describe('the history of a group', { skip: noMysqlbinlog || without('compressed 
       TRUST: join(primary.folder, 'tls'),
     });
     const job = { settings, store: undefined, clock: () => new Date(), say: () => undefined, signal };
-    const { transactions, gaps } = await searchHistory(parseQuery('{"limit":1000}'), job);
+    return searchHistory(parseQuery(JSON.stringify({ limit: 1_000, ...query })), job);
+  }
+
+  test("kubectl mysql history lists the same transactions from the members' binary logs as mysqlbinlog prints, newest first", async () => {
+    const [primary] = survivors;
+    const { transactions, gaps } = await search({});
     const printed = await printedTransactions(await binlogFilesOf(primary));
     assert.deepEqual(
       transactions.map(({ gtid, time, changes }) => [gtid, time, changes.map(changeText)]),
@@ -137,5 +144,48 @@ describe('the history of a group', { skip: noMysqlbinlog || without('compressed 
         .reverse(),
     );
     assert.deepEqual(gaps, []);
+  });
+
+  test('kubectl mysql history picks a bad migration out of good traffic by its session or its column, and names the columns as they were', async () => {
+    const writable = await Promise.all(
+      survivors.map(async (pod) =>
+        (await pod.sql('SELECT 1 WHERE NOT @@read_only')).length > 0 ? [pod] : [],
+      ),
+    );
+    const [primary = assert.fail('no primary')] = writable.flat();
+    const run = async (...statements: string[]) =>
+      Number((await primary.sql(...statements, 'SELECT CONNECTION_ID() AS id'))[0]?.id);
+    await run(
+      'CREATE DATABASE pick',
+      'CREATE TABLE pick.t (id INT PRIMARY KEY, name TEXT, price INT)',
+      "INSERT INTO pick.t VALUES (1, 'a', 1), (2, 'b', 2), (3, 'c', 3)",
+    );
+    const migration = await run(
+      'UPDATE pick.t SET price = 0 WHERE id < 3',
+      'SET binlog_row_image = MINIMAL',
+      'UPDATE pick.t SET price = 0 WHERE id = 3',
+    );
+    const client = await run("UPDATE pick.t SET name = 'x', price = price WHERE id = 1");
+    const listed = async (query: Partial<HistoryQuery>) => {
+      for (const pod of survivors) await caughtUp(pod, primary);
+      const { transactions } = await search({ database: 'pick', kinds: ['update'], ...query });
+      return transactions.map(
+        ({ session, changes: [change] }) => `${session} ${change?.rows} ${change?.columns}`,
+      );
+    };
+    const bad = [`${migration} 1 price`, `${migration} 2 price`];
+    await run('ALTER TABLE pick.t ADD first INT FIRST');
+    assert.deepEqual(await listed({}), [`${client} 1 name`, ...bad]);
+    assert.deepEqual(await listed({ sessions: [migration] }), bad);
+    assert.deepEqual(await listed({ columns: ['PRICE'] }), bad);
+    // Once the positions may mean other columns, every update passes the filter.
+    const until = microTimestamp(Date.now() * 1_000);
+    await run('ALTER TABLE pick.t DROP first, MODIFY price INT AFTER id');
+    for (const period of [{}, { until }])
+      assert.deepEqual(await listed({ columns: ['price'], ...period }), [
+        `${client} 1 @2`,
+        `${migration} 1 @3`,
+        `${migration} 2 @3`,
+      ]);
   });
 });

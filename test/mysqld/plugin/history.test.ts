@@ -72,6 +72,7 @@ test('the commands that kubectl mysql history prints restore deleted rows into a
   });
   const [{ stdout, stderr }] = await Promise.all([undo, write()]);
   assert.match(stdout, /^shop\.Jo's #1 商 +2 +0 +0 +0$/m);
+  assert.match(stdout, /^The old rows come from the binary log/m);
   assert.doesNotMatch(stdout + stderr, /private/);
   assert.deepEqual(await ids('db'), [1, 2, ...later]);
   assert.doesNotMatch(await site.kubectl(['get', 'jobs']), /undo/);

@@ -1,8 +1,10 @@
 /** Undoes mistakes in a group of three: with a lagging secondary, and across an eviction and a failover. */
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '../../support/eventually.ts';
+import { checkOut, FIRST_RELEASE_OF } from '../../support/release.ts';
 import { caughtUp } from '../support/content.ts';
 import { select } from '../support/defaults.ts';
 import { noMysqld, without } from '../support/installation.ts';
@@ -31,7 +33,6 @@ test('a secondary applies the deletion of a parent only after the undo that has 
     'INSERT INTO parents VALUES (1), (2), (3)',
     'INSERT INTO children VALUES (1, 1)',
   );
-  await scene.backUp();
   const mistake = await scene.mistake(
     'USE family',
     'UPDATE children SET parent = 2',
@@ -39,7 +40,7 @@ test('a secondary applies the deletion of a parent only after the undo that has 
   );
   const secondary = scene.members[1] ?? assert.fail();
   await caughtUp(secondary, scene.primary);
-  await using job = await scene.undo([mistake]);
+  await using job = await scene.undo([mistake], { run: 'undo-log' });
   await job.plan();
   const reader = await secondary.connect();
   // A row lock would not delay the undo there, because the applier rolls back whoever holds it.
@@ -53,7 +54,36 @@ test('a secondary applies the deletion of a parent only after the undo that has 
   assert.equal(await select(secondary, 'SELECT COUNT(*) FROM family.parents'), 1);
 });
 
-test('an undo in parts goes on after an eviction and a failover, applies nothing twice, and never shows an orphan', {
+test('a secondary keeps that order too if the children have to be removed without checks, and a client keeps trying to delete their parent', {
+  skip,
+}, async () => {
+  // A checked delete could cascade into a grandchild that refers to another key than the primary one.
+  await scene.sql(
+    ...['CREATE DATABASE unchecked', 'USE unchecked', 'CREATE TABLE parents (id INT PRIMARY KEY)'],
+    'CREATE TABLE children (id INT PRIMARY KEY, code INT UNIQUE, parent INT, FOREIGN KEY (parent) REFERENCES parents (id))',
+    'CREATE TABLE grandchildren (id INT PRIMARY KEY, code INT, FOREIGN KEY (code) REFERENCES children (code))',
+    'INSERT INTO parents VALUES (1)',
+  );
+  const undo = await scene.planFromLog([
+    await scene.mistake('INSERT INTO unchecked.children VALUES (1, 1, 1)'),
+  ]);
+  const secondary = scene.members[1] ?? assert.fail();
+  await caughtUp(secondary, scene.primary);
+  const reader = await secondary.connect();
+  await reader.query('LOCK TABLES unchecked.children READ');
+  const deletes = () => scene.sql('DELETE FROM unchecked.parents');
+  await Promise.all([
+    undo.confirm(),
+    eventually('the parent is deleted', 120, deletes, { pauseMs: () => 5 }),
+  ]);
+  // Give the secondary time to apply the deletion too early.
+  await pause(1_000);
+  reader.destroy();
+  await caughtUp(secondary, scene.primary);
+  assert.equal(await select(secondary, 'SELECT COUNT(*) FROM unchecked.parents'), 0);
+});
+
+test('an undo in parts that the last release has begun goes on after an eviction and a failover, applies nothing twice, and never shows an orphan', {
   skip,
 }, async () => {
   await scene.sql(
@@ -69,12 +99,10 @@ test('an undo in parts goes on after an eviction and a failover, applies nothing
   const checksums = (pod = scene.primary) => pod.sql('CHECKSUM TABLE app.parents, app.children');
   const original = await checksums();
   await scene.backUp();
-  const mistake = await scene.mistake(
-    'BEGIN',
-    'DELETE FROM app.parents',
-    "UPDATE app.counters SET label = 'wrong'",
-    'COMMIT',
-  );
+  // The good transaction between the mistakes makes two steps, which that release has divided in its own way.
+  const first = await scene.mistake('DELETE FROM app.parents');
+  await scene.sql('INSERT INTO app.counters VALUES (2, 0, NULL)', 'DELETE FROM app.counters WHERE id = 2');
+  const mistake = `${first},${await scene.mistake("UPDATE app.counters SET label = 'wrong'")}`;
   for (const member of scene.members) {
     await caughtUp(member, scene.primary);
     await member.sql(`SET GLOBAL group_replication_transaction_size_limit = ${LIMIT}`);
@@ -112,7 +140,8 @@ test('an undo in parts goes on after an eviction and a failover, applies nothing
     ).catch((error) => assert.fail(`${error}\n${pod.log}`));
   try {
     {
-      await using evicted = await scene.undo([mistake]);
+      const env = { BACKUP_PROGRAM: join(checkOut(FIRST_RELEASE_OF.sources), 'functions/backup/main.ts') };
+      await using evicted = await scene.undo([mistake], { env });
       assert.equal((await evicted.plan()).split?.limit, LIMIT);
       const holder = await holdAt(PARENTS / 2);
       await evicted.answer({ splitsTransactions: true });

@@ -1,15 +1,21 @@
 /**
- * Undoes mistakes on a real group of one. Each undo costs a restore, so one of them reverts the mistakes of
- * many cases, each in its own database.
+ * Undoes mistakes on a real group of one. A restore takes long, so one undo reverts the mistakes of many
+ * cases, each in its own database.
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import type { ConflictRow, UndoPlan, UndoResult } from '../../../src/api/undo.ts';
-import { formatGtidSet } from '../../../src/mysql/gtid.ts';
+import { isUndoUuid } from '../../../src/mysql/group/undo-gtids.ts';
+import { NewConflicts } from '../../../src/undo/apply/check-consent.ts';
+import { NeedsRestore, NeedsVolume } from '../../../src/undo/base/session.ts';
 import { executedOn } from '../support/content.ts';
 import { noMysqld, without } from '../support/installation.ts';
-import { CASES, type Case } from '../support/undo/cases.ts';
+import { ACCIDENT_CASES } from '../support/undo/accident-cases.ts';
+import { followAdvice, notesFor, statementsFor } from '../support/undo/advice.ts';
+import { type Case, CASES as PLAIN_CASES } from '../support/undo/cases.ts';
 import { Scene } from '../support/undo/scene.ts';
+
+const CASES = [...PLAIN_CASES, ...ACCIDENT_CASES];
 
 describe('undo', { skip: noMysqld || without('undo', '8.0.23') }, () => {
   let scene: Scene;
@@ -23,9 +29,6 @@ describe('undo', { skip: noMysqld || without('undo', '8.0.23') }, () => {
     for (const [index, { given }] of CASES.entries())
       await scene.sql(`CREATE DATABASE case${index} COLLATE utf8mb4_unicode_ci`, ...run(index, given));
     await scene.backUp();
-    // Stop the agent, because it writes to its table of enabled scheduled events in the background. The tests
-    // would take those transactions for part of a mistake or of the undo.
-    await scene.primary.stopAgent();
   });
   after(() => scene?.[Symbol.asyncDispose]());
 
@@ -34,50 +37,70 @@ describe('undo', { skip: noMysqld || without('undo', '8.0.23') }, () => {
     let result: UndoResult;
     let conflicts: ConflictRow[];
     const gtids: string[] = [];
-    const executed: Record<string, string> = {};
-    const note = async (moment: string) => {
-      executed[moment] = formatGtidSet(await executedOn(scene.primary));
-    };
+    let undosWhenPlanned: string[];
 
-    async function play(index: number, { history }: Case): Promise<void> {
-      for (const { mistake, good, afterwards } of history) {
-        if (mistake) gtids.push(await scene.mistake(...run(index, mistake)));
-        else await scene.sql(...run(index, good));
-        if (afterwards) await scene.sql(afterwards(`case${index}`));
-      }
+    async function play(
+      index: number,
+      { mistake, good, afterwards, dump, meanwhile }: Case['history'][number],
+    ): Promise<void> {
+      const database = `case${index}`;
+      const script = dump && (await scene.dump(database, dump));
+      if (mistake) gtids.push(await scene.mistake(...run(index, mistake)));
+      else await scene.sql(...run(index, good ?? meanwhile));
+      if (script) gtids.push(await scene.load(database, script));
+      if (afterwards) await scene.sql(afterwards(database));
     }
 
     before(async () => {
-      for (const [index, one] of CASES.entries()) await play(index, one);
-      await note('before');
-      await using job = await scene.undo(gtids, EXCLUDED);
+      for (const [index, { history }] of CASES.entries()) for (const move of history) await play(index, move);
+      await using job = await scene.undo(gtids, { excluded: EXCLUDED });
       plan = await job.plan();
-      await note('planned');
-      result = await job.confirm({ skipsConflicts: true });
+      undosWhenPlanned = [...(await executedOn(scene.primary)).keys()].filter(isUndoUuid);
+      result = await job.confirm({ skipsConflicts: true, setsAside: true });
       conflicts = await job.conflicts();
     });
 
     test('undo changes nothing until its plan is confirmed, and then does what the plan says', () => {
-      assert.equal(executed.planned, executed.before);
-      assert.deepEqual(result.tables, plan.tables);
-      assert.equal(plan.committed, '');
+      assert.deepEqual([undosWhenPlanned, plan.committed], [[], '']);
+      assert.deepEqual([result.tables, result.keptAside], [plan.tables, plan.keptAside]);
+      assert.match(plan.notes.join('\n'), /leaves out the operator's own transactions/);
+      assert.match(plan.notes.join('\n'), /c.code has no value in 2 rows/);
     });
 
-    async function check(
-      index: number,
-      { checks, conflicts: expected = [], statements }: Case,
-    ): Promise<void> {
-      const database = `case${index}`;
+    function checkReport(
+      database: string,
+      { conflicts: expected = [], statements = 0, notes, kept = [] }: Case,
+    ): void {
       const own = conflicts.filter((one) => one.database === database);
       assert.deepEqual(
         own.map(({ table, conflict, key }) => `${table} ${Object.values(key)} ${conflict}`).sort(),
         expected,
       );
-      const printed = result.statements.filter((statement) => statement.includes(`\`${database}\``));
-      assert.equal(printed.length, statements ?? 0, printed.join('\n'));
-      await scene.sql(...printed);
-      for (const [query, rows] of checks) {
-        const found = await scene.sql(...run(index, query.split(';')));
+      const printed = statementsFor(result, database);
+      assert.equal(printed.length, statements, printed.join('\n'));
+      const aside = result.keptAside?.filter((one) => one.database === database) ?? [];
+      assert.deepEqual(
+        aside.map(({ kind, name, lastWrite }) => `${kind} ${name}${lastWrite ? ' written' : ''}`).sort(),
+        kept,
+      );
+      const said = notesFor(result, database);
+      for (const note of notes ?? []) assert.match(said.join('\n'), note);
+      if (notes) assert.equal(said.length, notes.length, said.join('\n'));
+    }
+
+    async function check(index: number, one: Case): Promise<void> {
+      const database = `case${index}`;
+      checkReport(database, one);
+      await followAdvice(
+        result,
+        database,
+        (statement) => scene.sql(...run(index, [statement])),
+        one.corrections,
+      );
+      const keptAs = (_: string, name: string) =>
+        `${result.keptAside?.find((kept) => kept.database === database && kept.name === name)?.keptAs}`;
+      for (const [query, rows] of one.checks) {
+        const found = await scene.sql(...run(index, query.replace(/\{(\w+)\}/g, keptAs).split(';')));
         if (rows instanceof RegExp) assert.match(found.join(' | '), rows);
         else assert.equal(found.join(' | '), rows, query);
       }
@@ -93,11 +116,11 @@ describe('undo', { skip: noMysqld || without('undo', '8.0.23') }, () => {
     test('undo leaves no table of its own behind, and the same command again changes nothing', async () => {
       assert.deepEqual(
         await scene.sql(
-          "SELECT TABLE_NAME FROM information_schema.TABLES WHERE TABLE_NAME LIKE '%undo\\_%' AND TABLE_SCHEMA LIKE 'case%'",
+          "SELECT TABLE_NAME FROM information_schema.TABLES WHERE TABLE_NAME REGEXP '^_undo_.{8}_[0-9]' AND TABLE_SCHEMA LIKE 'case%'",
         ),
         [],
       );
-      await using again = await scene.undo(gtids, EXCLUDED);
+      await using again = await scene.undo(gtids, { excluded: EXCLUDED });
       const { hasWork, committed } = await again.plan();
       assert.deepEqual([hasWork, committed], [false, result.committed]);
     });
@@ -111,25 +134,112 @@ describe('undo', { skip: noMysqld || without('undo', '8.0.23') }, () => {
     );
     const mistake = await scene.mistake('UPDATE turn.t SET n = 0');
     const rows = async () => `${await scene.sql('SELECT n FROM turn.t')}`;
-    {
-      await using job = await scene.undo([mistake]);
-      await job.plan();
-      // The client commits only once the undo has reached its row, so a read without a lock would miss it.
-      const client = await scene.connect();
-      for (const statement of ['BEGIN', 'UPDATE turn.t SET n = 7 WHERE id = 2'])
-        await client.query(statement);
-      await job.answer();
-      await scene.waitForLockWait();
-      await client.query('COMMIT').finally(() => client.destroy());
-      await assert.rejects(job.line('result'), { hasConflicts: true });
-      assert.equal(await rows(), '0,7');
-    }
-    await using job = await scene.undo([mistake]);
-    const { committed } = await job.confirm({ skipsConflicts: true });
-    assert.equal(await rows(), '1,7');
-    await using back = await scene.undo([committed]);
-    await back.confirm();
+    const first = await scene.planFromLog([mistake]);
+    // The client commits only once the undo has reached its row, so a read without a lock would miss it.
+    const client = await scene.connect();
+    for (const statement of ['BEGIN', 'UPDATE turn.t SET n = 7 WHERE id = 2']) await client.query(statement);
+    const stopped = assert.rejects(first.confirm(), NewConflicts);
+    await scene.waitForLockWait();
+    await client.query('COMMIT').finally(() => client.destroy());
+    await stopped;
     assert.equal(await rows(), '0,7');
+    const { committed } = await (await scene.planFromLog([mistake])).confirm({ skipsConflicts: true });
+    assert.equal(await rows(), '1,7');
+    await (await scene.planFromLog([committed])).confirm();
+    assert.equal(await rows(), '0,7');
+  });
+
+  test('an undo from the log says why it needs a restore or a larger volume, before it changes anything', async () => {
+    await scene.sql(
+      ...[
+        'CREATE DATABASE ways',
+        'USE ways',
+        'CREATE TABLE p (id INT PRIMARY KEY, code INT UNIQUE, note TEXT)',
+      ],
+      'CREATE TABLE c (id INT PRIMARY KEY, code INT, FOREIGN KEY (code) REFERENCES p (code) ON DELETE CASCADE ON UPDATE CASCADE)',
+      ...[
+        "INSERT INTO p VALUES (1, 1, ''), (2, 2, ''), (3, 3, '')",
+        'INSERT INTO c VALUES (1, 1), (2, 2), (3, 3)',
+      ],
+    );
+    for (const [statements, later, why] of [
+      [['UPDATE p SET code = 9 WHERE id = 1'], [], /has done to ways.c through the foreign key c_ibfk_1/],
+      [['DELETE FROM p WHERE id = 1'], [], /has done to ways.c through the foreign key c_ibfk_1/],
+      [
+        ['SET binlog_row_image = MINIMAL', "UPDATE p SET note = 'x'"],
+        [],
+        /only some of the values of ways.p/,
+      ],
+      [['UPDATE c SET id = 7 WHERE id = 2'], [], /has changed primary keys of ways.c/],
+      [
+        ["UPDATE p SET note = 'y'"],
+        ['ALTER TABLE p ADD more INT'],
+        /ALTER TABLE with ADD COLUMN in .* has changed ways.p since/,
+      ],
+      [
+        ['DELETE FROM c WHERE code = 2'],
+        ['DELETE FROM p WHERE code = 2'],
+        /does not say whether it had one at the mistake/,
+      ],
+      [
+        ['DELETE FROM p WHERE id = 3'],
+        ['ALTER TABLE c DROP FOREIGN KEY c_ibfk_1'],
+        /may have removed a foreign key/,
+      ],
+      [['TRUNCATE c'], [], /does not have what TRUNCATE TABLE/],
+    ] as const) {
+      const mistake = await scene.mistake('USE ways', ...statements);
+      await scene.sql('USE ways', ...later);
+      await assert.rejects(
+        scene.planFromLog([mistake]),
+        (error) => error instanceof NeedsRestore && why.test(error.message),
+      );
+    }
+    const large = await scene.mistake(
+      'SET binlog_transaction_compression = ON',
+      "INSERT INTO ways.p (id, note) VALUES (9, REPEAT('x', 60000))",
+    );
+    const env = { UNDO_VOLUME_BYTES: String(2 ** 30 + 100_000) };
+    await assert.rejects(scene.planFromLog([large], { env }), NeedsVolume);
+  });
+
+  test('an undo in parts that has begun from the log is finished from a restore, and each part has whole rows of all steps', async () => {
+    await scene.sql(
+      ...[
+        'CREATE DATABASE parts',
+        'USE parts',
+        'CREATE TABLE p (id INT PRIMARY KEY, n INT, filler MEDIUMTEXT)',
+      ],
+      'CREATE TABLE c (id INT PRIMARY KEY, p INT, FOREIGN KEY (p) REFERENCES p (id))',
+      "INSERT INTO p WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 20) SELECT i, i, REPEAT('x', 150000) FROM n",
+      'INSERT INTO c SELECT id, id FROM p',
+    );
+    const checksums = () => scene.sql('CHECKSUM TABLE parts.p, parts.c');
+    const original = await checksums();
+    const mistakes = [await scene.mistake('UPDATE parts.p SET n = 0')];
+    await scene.sql('CREATE TABLE parts.between_steps (id INT PRIMARY KEY)');
+    mistakes.push(await scene.mistake('SET foreign_key_checks = OFF', 'DELETE FROM parts.p'));
+    await scene.sql('INSERT INTO parts.between_steps VALUES (1)');
+    mistakes.push(await scene.mistake('DELETE FROM parts.c'));
+    const limit = (bytes: unknown) =>
+      scene.sql(`SET GLOBAL group_replication_transaction_size_limit = ${bytes}`);
+    const [[usual] = []] = await scene.sql('SELECT @@group_replication_transaction_size_limit');
+    await limit(6 * 2 ** 20);
+    const first = await scene.planFromLog(mistakes);
+    // The highest keys come first, so this row stops the undo after its first part.
+    await scene.sql("INSERT INTO parts.p VALUES (1, 0, 'in the way')");
+    await assert.rejects(first.confirm({ splitsTransactions: true }), NewConflicts);
+    const [[back, wrong] = []] = await scene.sql('SELECT COUNT(*), SUM(n <> id) FROM parts.p WHERE id > 1');
+    assert.deepEqual([Number(back) > 1, Number(wrong)], [true, 0]);
+    await scene.sql('DELETE FROM parts.p WHERE id = 1');
+    await using job = await scene.undo(mistakes);
+    const { tables } = await job.confirm({ splitsTransactions: true });
+    await limit(usual);
+    assert.deepEqual(
+      tables.map(({ putBack }) => putBack),
+      [20 - Number(back), 20],
+    );
+    assert.deepEqual(await checksums(), original);
   });
 
   test('undo writes nothing to a table that was altered after its plan', async () => {
@@ -138,14 +248,13 @@ describe('undo', { skip: noMysqld || without('undo', '8.0.23') }, () => {
       'CREATE TABLE altered.t (id INT PRIMARY KEY, a INT, b INT)',
       'INSERT INTO altered.t VALUES (1, 1, 2)',
     );
-    await using job = await scene.undo([await scene.mistake('UPDATE altered.t SET a = 0')]);
-    await job.plan();
+    const job = await scene.planFromLog([await scene.mistake('UPDATE altered.t SET a = 0')]);
     await scene.sql('ALTER TABLE altered.t MODIFY b INT AFTER id');
     await assert.rejects(job.confirm(), /altered.t has been altered since the plan was made/);
     assert.deepEqual(await scene.sql('SELECT a, b FROM altered.t'), [[0, 2]]);
   });
 
-  test('undo brings a dropped table back only if its name is free and its database has the same tenant', async () => {
+  test('undo brings a dropped table back only if no table has got its name since the plan, and its database has the same tenant', async () => {
     await scene.sql(
       'CREATE DATABASE lost',
       'CREATE TABLE lost.t (id INT PRIMARY KEY)',
@@ -192,8 +301,11 @@ describe('undo', { skip: noMysqld || without('undo', '8.0.23') }, () => {
       'CREATE TABLE java.t (id INT PRIMARY KEY, s VARCHAR(9))',
       "INSERT INTO java.t VALUES (1, _ucs2 x'0061d83dde00')",
     );
-    await using job = await scene.undo([await scene.mistake('DELETE FROM java.t')]);
-    await assert.rejects(job.plan(), /java.t has text that is not valid in its character set/);
+    const mistake = await scene.mistake('DELETE FROM java.t');
+    await assert.rejects(
+      scene.planFromLog([mistake]),
+      /java.t has text that is not valid in its character set.*--exclude java.t/,
+    );
   });
 
   test('undo prints the reverse of renames, which gives the tables and columns their names back', async () => {
@@ -207,8 +319,7 @@ describe('undo', { skip: noMysqld || without('undo', '8.0.23') }, () => {
       'RENAME TABLE a TO c, b TO a, c TO b',
       'ALTER TABLE a RENAME COLUMN y TO z, RENAME TO d',
     );
-    await using job = await scene.undo([renames]);
-    await scene.sql(...(await job.plan()).statements);
+    await scene.sql(...(await scene.planFromLog([renames])).plan.statements);
     const columns =
       "SELECT TABLE_NAME, COLUMN_NAME FROM information_schema.COLUMNS WHERE TABLE_SCHEMA = 'names' ORDER BY 1";
     assert.equal(`${await scene.sql(columns)}`, 'a,x,b,y');
@@ -222,10 +333,40 @@ describe('undo', { skip: noMysqld || without('undo', '8.0.23') }, () => {
     );
     const mistake = await scene.mistake('DELETE FROM swap.t');
     await scene.sql('USE swap', 'CREATE TABLE u LIKE t', 'RENAME TABLE t TO old, u TO t');
-    await using job = await scene.undo([mistake]);
     await assert.rejects(
-      job.plan(),
-      /swap.t may no longer have the same rows.*RENAME TABLE.*kubectl mysql restore/,
+      scene.planFromLog([mistake]),
+      /swap.t may no longer have the same rows.*renamed to swap.old.*kubectl mysql restore/,
     );
+  });
+
+  test('each refusal that the log shows comes before the restore, and its advice lets the undo go on', async () => {
+    await scene.sql(
+      ...[
+        'CREATE DATABASE advice',
+        'USE advice',
+        'CREATE TABLE t (id INT PRIMARY KEY, a INT, b INT)',
+        'INSERT INTO t VALUES (1, 1, 1)',
+      ],
+    );
+    const refusalOf = (gtids: string) =>
+      scene.planFromLog([gtids]).then(
+        () => assert.fail('it has a plan'),
+        (error: Error) => error.message,
+      );
+    const mixed = await scene.mistake(
+      'UPDATE advice.t SET a = 0',
+      'CREATE INDEX i ON advice.t (a)',
+      'UPDATE advice.t SET b = 0',
+    );
+    const [, rest = ''] = /has CREATE INDEX.* pass only (.*)/.exec(await refusalOf(mixed)) ?? assert.fail();
+    await (await scene.planFromLog([rest])).confirm();
+    assert.deepEqual(await scene.sql('SELECT a, b FROM advice.t'), [[1, 1]]);
+
+    const dropped = await scene.mistake('ALTER TABLE advice.t DROP b');
+    await scene.sql('ALTER TABLE advice.t RENAME COLUMN a TO z', 'RENAME TABLE advice.t TO advice.u');
+    const [, statements = ''] =
+      /after these statements, and then rename again: (.*)/.exec(await refusalOf(dropped)) ?? assert.fail();
+    await scene.sql(...statements.split(/(?<=;) /));
+    assert.match(await refusalOf(dropped), /^the log does not have what ALTER TABLE/);
   });
 });

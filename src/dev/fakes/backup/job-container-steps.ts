@@ -90,6 +90,11 @@ const OBJECT = 'model.json';
  */
 const ARCHIVE_TIMEOUT_MS = 600_000;
 
+const UNDO: Step = {
+  durationMs: 100,
+  run: () => Promise.reject(new Permanent('simulated servers have no rows to revert: use real ones')),
+};
+
 /** The first step of each container, by the name of the container's command or script. */
 export const STEPS: Readonly<Record<string, Step>> = {
   passwd: { durationMs: 100, run: async () => undefined },
@@ -97,10 +102,8 @@ export const STEPS: Readonly<Record<string, Step>> = {
     durationMs: 100,
     run: () => Promise.reject(new Permanent('simulated servers have no binary log to search: use real ones')),
   },
-  undo: {
-    durationMs: 100,
-    run: () => Promise.reject(new Permanent('simulated servers have no rows to revert: use real ones')),
-  },
+  undo: UNDO,
+  'undo-log': UNDO,
   check: { durationMs: 1_000, timeout: 600_000, run: check },
   clone: { durationMs: 6_000, timeout: 60_000, run: clone },
   upload: { durationMs: 6_000, run: upload },

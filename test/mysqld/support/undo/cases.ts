@@ -14,24 +14,36 @@ export interface Case {
     readonly good?: readonly string[];
     /** Returns a good statement that follows the mistake, and does not need the case's database to exist. */
     readonly afterwards?: (database: string) => string;
+    /** The mistake is to load a dump of these tables, or of all. It is taken before the good `meanwhile`. */
+    readonly dump?: readonly string[];
+    readonly meanwhile?: readonly string[];
   }[];
   readonly excluded?: readonly string[];
   /** The expected conflicts, sorted, each as table, key and reason. */
   readonly conflicts?: readonly string[];
   /** The number of statements that the undo prints for the user. They are run before `checks`. */
   readonly statements?: number;
-  /** Statements, separated by semicolons, with the rows of the last one. */
+  /** If given, the result has exactly one note about the database for each of these, in any order. */
+  readonly notes?: readonly RegExp[];
+  /** The statements with which the user corrects the rows that the notes name. */
+  readonly corrections?: readonly string[];
+  /** What is kept aside, sorted, each as kind and name, and `written` if it has later writes. */
+  readonly kept?: readonly string[];
+  /**
+   * Statements, separated by semicolons, with the rows of the last one. `{name}` stands for the name under
+   * which something is kept aside.
+   */
   readonly checks: readonly (readonly [string, string | RegExp])[];
 }
 
-const mistake = (...statements: string[]) => ({ mistake: statements });
-const good = (...statements: string[]) => ({ good: statements });
+export const mistake = (...statements: string[]) => ({ mistake: statements });
+export const good = (...statements: string[]) => ({ good: statements });
 
-const USERS = [
+export const USERS = [
   'CREATE TABLE users (id INT AUTO_INCREMENT PRIMARY KEY, name VARCHAR(20) UNIQUE, score INT)',
   "INSERT INTO users VALUES (1, 'ann', 10), (2, 'bob', 20), (3, 'cy', 30)",
 ];
-const ALL_USERS = ['SELECT * FROM users ORDER BY id', '1,ann,10 | 2,bob,20 | 3,cy,30'] as const;
+export const ALL_USERS = ['SELECT * FROM users ORDER BY id', '1,ann,10 | 2,bob,20 | 3,cy,30'] as const;
 const SHOP = [
   ...USERS,
   'CREATE TABLE orders (user_id INT, n INT, total INT, PRIMARY KEY (user_id, n), FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE ON UPDATE CASCADE)',
@@ -60,6 +72,7 @@ export const CASES: readonly Case[] = [
       ),
     ],
     conflicts: ['users 2 changed', 'users 3 deleted'],
+    notes: [/the conflicts include 1 row whose other columns are reverted/],
     checks: [['SELECT * FROM users ORDER BY id', '1,ann,10 | 2,bea,20 | 4,dan,']],
   },
   {
@@ -147,6 +160,7 @@ export const CASES: readonly Case[] = [
     given: SHOP,
     history: [mistake('DELETE FROM orders'), good('DELETE FROM users WHERE id = 1')],
     conflicts: ['orders 1,1 noParent'],
+    notes: [/orders_ibfk_1 finds no parent in \w+.users for 1 row of \w+.orders/],
     checks: [['SELECT total FROM orders ORDER BY 1', '21 | 22']],
   },
   {

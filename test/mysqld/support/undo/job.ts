@@ -15,6 +15,23 @@ import type { Bucket } from '../bucket.ts';
 import { programOf, runJob } from '../job.ts';
 import { type Pod, removeFolder } from '../pod.ts';
 
+export interface UndoOptions {
+  readonly excluded?: readonly UndoTable[];
+  /** The command of the Job, by default the one that restores. */
+  readonly run?: 'undo' | 'undo-log';
+  readonly env?: Readonly<Record<string, string>>;
+}
+
+export const envOfUndo = (
+  members: readonly Pod[],
+  gtids: readonly string[],
+  { excluded = [], env }: UndoOptions,
+) => ({
+  DONORS: members.map(({ port }) => `127.0.0.1:${port}`).join(),
+  UNDO_REQUEST: JSON.stringify({ gtids: formatGtidSet(parseGtidSet(gtids.join())), excluded }),
+  ...env,
+});
+
 export class UndoJob implements AsyncDisposable {
   readonly pod: Pod;
   readonly #ended: Promise<unknown>;
@@ -28,7 +45,7 @@ export class UndoJob implements AsyncDisposable {
     bucket: Bucket,
     members: readonly Pod[],
     gtids: readonly string[],
-    excluded: readonly UndoTable[] = [],
+    options: UndoOptions = {},
   ) {
     const { spec } = jobTemplate(
       {
@@ -39,7 +56,7 @@ export class UndoJob implements AsyncDisposable {
           {
             name: 'undo',
             of: 'operator',
-            run: 'undo',
+            run: options.run ?? 'undo',
             withServer: true,
             env: [{ name: 'NODE_OPTIONS', value: NODE_OPTIONS }],
           },
@@ -51,10 +68,7 @@ export class UndoJob implements AsyncDisposable {
       0,
     );
     const pod = await bucket.volume();
-    const places = {
-      DONORS: members.map(({ port }) => `127.0.0.1:${port}`).join(),
-      UNDO_REQUEST: JSON.stringify({ gtids: formatGtidSet(parseGtidSet(gtids.join())), excluded }),
-    };
+    const places = envOfUndo(members, gtids, options);
     return new UndoJob(
       pod,
       runJob(pod, spec, bucket.fake.env, places).catch(() => undefined),

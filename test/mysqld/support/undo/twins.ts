@@ -6,6 +6,7 @@ import type { Connection } from 'mysql2/promise';
 import type { ConflictRow } from '../../../../src/api/undo.ts';
 import type { Random } from '../../../support/random.ts';
 import type { ColumnType } from '../copy-values.ts';
+import type { GtidsOf, History } from './history.ts';
 
 /**
  * Each row has a `uid` that never changes. A cell is named `uid column`, and `uid uid` stands for the row.
@@ -34,7 +35,7 @@ const LOG_SETTINGS = [
   "binlog_row_value_options = 'PARTIAL_JSON'",
 ];
 
-export class Twins {
+export class Twins implements History {
   readonly live: string;
   readonly #twin: string;
   readonly #db: Connection;
@@ -53,10 +54,10 @@ export class Twins {
   readonly gtids: string[] = [];
   readonly log: string[] = [];
 
-  constructor(db: Connection, number: number, random: Random, types: readonly ColumnType[]) {
+  constructor(db: Connection, name: string, random: Random, types: readonly ColumnType[]) {
     [this.live, this.#twin, this.#db, this.#random, this.#types] = [
-      `live${number}`,
-      `twin${number}`,
+      `live${name}`,
+      `twin${name}`,
       db,
       random,
       types,
@@ -159,8 +160,7 @@ export class Twins {
     return deltaOf(before, await this.#cells(database));
   }
 
-  /** `gtidsOf` runs its argument, and returns the GTID set that it has committed. */
-  async play(gtidsOf: (work: () => Promise<unknown>) => Promise<string>): Promise<void> {
+  async play(gtidsOf: GtidsOf): Promise<void> {
     for (let count = 1 + this.#random.below(3); count > 0; count -= 1) {
       const statement = this.#write(true);
       await this.#db.query(`SET ${this.#random.pick(LOG_SETTINGS)}`);
@@ -215,7 +215,6 @@ export class Twins {
     };
   }
 
-  /** Returns what is wrong after the undo. */
   async violations(conflicts: readonly ConflictRow[]): Promise<string[]> {
     const [live, twin] = [await this.#cells(this.live), await this.#cells(this.#twin)];
     const reported = new Set(
@@ -259,6 +258,10 @@ export class Twins {
 
   async drop(): Promise<void> {
     for (const database of [this.live, this.#twin]) await this.#db.query(`DROP DATABASE ${database}`);
+  }
+
+  cells(): Promise<Cells> {
+    return this.#cells(this.live);
   }
 
   async equalsTwin(): Promise<boolean> {

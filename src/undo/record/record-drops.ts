@@ -2,14 +2,13 @@
 import { isMissing, OWNERS } from '../../mysql/accounts/tenant-owners-table.ts';
 import { EVENT_FINGERPRINT, EVENT_RECORD, FIND_EVENT_RECORD } from '../../mysql/enabled-events-table-sql.ts';
 import { listTables, quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
-import { QUOTED_NAME } from '../../mysql/sql/lexer.ts';
-import { autoIncrementOf, itemsOf } from '../../mysql/sql/parse-show-create-table.ts';
+import { autoIncrementOf } from '../../mysql/sql/parse-show-create-table.ts';
 import { quoteName, quoteText } from '../../mysql/sql/quote.ts';
 import { exactFloatDefaults } from '../../seed/copy/copy-table-definitions.ts';
-import { bytesOf, textOf } from '../../seed/copy/raw-bytes-session.ts';
-import { readStoredObjectsIn } from '../../seed/copy/read-stored-objects.ts';
+import { bytesOf } from '../../seed/copy/raw-bytes-session.ts';
+import { readStoredObjectsIn, type StoredObject } from '../../seed/copy/read-stored-objects.ts';
 import { of } from '../base/column-sql.ts';
-import { CannotUndo, type UndoSession } from '../base/session.ts';
+import { CannotUndo, excludeAdvice, type UndoSession } from '../base/session.ts';
 import {
   columnsNamed,
   hasKeyword,
@@ -17,18 +16,17 @@ import {
   isSameTable,
   lineWithout,
   namesOf,
-  readForeignKeys,
   readShape,
   type ShapedColumn,
   type TableShape,
 } from '../base/table-shape.ts';
 import { type Completion, recordAllRows, type Step } from './record-rows.ts';
-import type { Recording } from './recording.ts';
+import { isSameObject, type Recording } from './recording.ts';
 
 type Recorder = (recording: Recording, step: Step, tables: readonly TableName[]) => Promise<Completion[]>;
 
 /** Returns the namespace of the tenant that owns a database, or '' if none does. */
-export async function ownerOf(db: UndoSession, database: string): Promise<string> {
+export async function ownerOf(db: Pick<UndoSession, 'run'>, database: string): Promise<string> {
   const rows = await db
     .run(
       `SELECT namespace FROM ${OWNERS} WHERE kind = 'database' AND name = CONVERT(${quoteText(database)} USING ascii)`,
@@ -37,12 +35,14 @@ export async function ownerOf(db: UndoSession, database: string): Promise<string
   return rows[0]?.[0] ?? '';
 }
 
-/** Leaves out the excluded tables, and those that DROP TABLE IF EXISTS names in vain. */
+/** Leaves out the excluded tables, the new ones, and those that DROP TABLE IF EXISTS names in vain. */
 async function shapesOf(recording: Recording, tables: readonly TableName[]): Promise<TableShape[]> {
   const shapes: TableShape[] = [];
   for (const table of tables) {
     const shape = await readShape(recording.workspace.db, table);
-    if (shape && !recording.isExcluded(shape)) shapes.push(shape);
+    if (!shape || recording.isExcluded(shape)) continue;
+    if (!recording.isLeftOut(shape)) shapes.push(shape);
+    else recording.noteLossIn(shape);
   }
   return shapes;
 }
@@ -50,39 +50,42 @@ async function shapesOf(recording: Recording, tables: readonly TableName[]): Pro
 const truncate: Recorder = async (recording, step, tables) => {
   const [shape] = await shapesOf(recording, tables);
   if (!shape) return [];
-  // The rows raise the counter again, but not past the IDs of rows that had been deleted.
+  // Putting the rows back raises the AUTO_INCREMENT counter only to just above their highest ID. So record
+  // the counter if it was higher than that, as when the newest rows had been deleted.
   const counter = autoIncrementOf(shape.statement);
   const column = shape.columns.find((one) => hasKeyword(one, 'AUTO_INCREMENT'));
   const table = quoteTable(shape);
   const isAhead = column && `SELECT ${counter} > IFNULL(MAX(${of('', column)}), 0) + 1 FROM ${table}`;
   if (counter && isAhead && (await recording.workspace.db.number(isAhead)))
-    recording.statements.push(
-      `ALTER TABLE ${table} AUTO_INCREMENT = ${counter}; -- unless it is higher by now`,
-    );
+    recording.counters.push({ time: step.time, table: shape, counter });
   return [await recordAllRows(recording, step, shape)];
 };
 
 const dropTables: Recorder = async (recording, step, tables) => {
   const { db } = recording.workspace;
-  const foreignKeys = await readForeignKeys(db);
+  const foreignKeys = await recording.foreignKeys();
   const completions: Completion[] = [];
   for (const shape of await shapesOf(recording, tables)) {
     const definitions = { databases: [], tables: [{ ...shape, created: '' }], renames: '' };
     const prefix = bytesOf(`ALTER TABLE ${quoteTable(shape)} `);
     recording.tables.push({
       shape,
+      time: step.time,
+      childKeys: foreignKeys.filter(({ parent }) => isSameTable(parent, shape)),
       foreignKeys: foreignKeys.filter(({ child }) => isSameTable(child, shape)),
       exactDefaults: (await exactFloatDefaults(db, definitions)).map((one) => one.slice(prefix.length)),
       triggers: await readStoredObjectsIn(db, shape.schema, shape.name),
     });
     recording.owners.set(shape.schema, await ownerOf(db, shape.schema));
     completions.push(await recordAllRows(recording, step, shape));
+    recording.newTables.add(quoteTable(shape));
   }
   return completions;
 };
 
 /**
- * A replica stores every event as disabled, so the restored copy mostly knows them from the agent's record.
+ * Returns the names of a database's events that were enabled. A replica stores every event as disabled, and
+ * the backup may come from one, so this also reads the table in which the agent records the enabled events.
  */
 async function enabledEventsIn(db: UndoSession, database: string): Promise<string[]> {
   const hasRecord = (await db.run(FIND_EVENT_RECORD)).length > 0;
@@ -95,20 +98,42 @@ async function enabledEventsIn(db: UndoSession, database: string): Promise<strin
   return rows.map(([name]) => String(name));
 }
 
-const dropDatabase: Recorder = async (recording, step, [{ schema } = { schema: '' }]) => {
+/**
+ * Records a database's definition before its first change. Returns its name, or undefined if it is missing.
+ */
+export async function recordDatabase(recording: Recording, schema: string): Promise<string | undefined> {
   const { db } = recording.workspace;
   const [[name] = []] = await db.run(
     `SELECT SCHEMA_NAME FROM information_schema.SCHEMATA WHERE SCHEMA_NAME = ${quoteText(schema)}`,
   );
-  if (!name) return [];
+  if (!name || recording.databases.some((one) => one.name === name)) return name ?? undefined;
   const [[, statement] = []] = await db.queryBytes(`SHOW CREATE DATABASE ${quoteName(name)}`);
   recording.databases.push({ name, statement: statement ?? '' });
   recording.owners.set(name, await ownerOf(db, name));
-  const objects = (await readStoredObjectsIn(db, name)).filter(({ kind }) => kind !== 'TRIGGER');
-  recording.objects.push(...objects);
-  const enabled = await enabledEventsIn(db, name);
-  for (const one of objects)
-    if (one.kind === 'EVENT' && enabled.includes(one.name)) recording.enabledEvents.add(one);
+  return name;
+}
+
+/** Records views, routines and events of the restored copy, unless an earlier mistake has changed them. */
+export async function recordObjects(recording: Recording, objects: readonly StoredObject[]): Promise<void> {
+  const { db } = recording.workspace;
+  for (const object of objects) {
+    const isChanged = [...recording.objects, ...recording.newObjects].some((one) =>
+      isSameObject(one, object),
+    );
+    if (isChanged || object.kind === 'TRIGGER') continue;
+    recording.objects.push(object);
+    if (!recording.owners.has(object.schema))
+      recording.owners.set(object.schema, await ownerOf(db, object.schema));
+    if (object.kind === 'EVENT' && (await enabledEventsIn(db, object.schema)).includes(object.name))
+      recording.enabledEvents.add(object);
+  }
+}
+
+const dropDatabase: Recorder = async (recording, step, [{ schema } = { schema: '' }]) => {
+  const { db } = recording.workspace;
+  const name = await recordDatabase(recording, schema);
+  if (!name) return [];
+  await recordObjects(recording, await readStoredObjectsIn(db, name));
   return dropTables(recording, step, await listTables(db, { schema: name }));
 };
 
@@ -118,13 +143,16 @@ const dropColumns: Recorder = async (recording, step, tables) => {
   const shapeAfter = async (): Promise<TableShape> => {
     const after = await readShape(recording.workspace.db, shape);
     if (!after || `${namesOf(after.key)}` !== `${namesOf(shape.key)}`)
-      throw new CannotUndo(`the mistake has changed the primary key of ${shownTable(shape)}`);
+      throw new CannotUndo(
+        `the mistake has changed the primary key of ${shownTable(shape)}`,
+        excludeAdvice(shape),
+      );
     for (const [place, column] of shape.columns.entries())
       if (!column.generated && columnsNamed(after, [column.name]).length === 0) {
         const predecessors = namesOf(shape.columns.slice(0, place));
         recording.columns.push({ table: shape, column: withoutConstraints(column), predecessors });
       }
-    recording.statements.push(...restOfDefinition(shape, after));
+    recording.alterations.push({ time: step.time, before: shape, after });
     return after;
   };
   return [await recordAllRows(recording, step, shape, shapeAfter)];
@@ -140,25 +168,4 @@ function withoutConstraints(column: ShapedColumn): ShapedColumn {
   return { ...column, line: isComputed(column) ? bare : lineWithout(column.line, 'NOT(?= NULL)') };
 }
 
-/** Returns the statement that gives the table back what the undo does not: constraints, indexes and so on. */
-function restOfDefinition(before: TableShape, after: TableShape): string[] {
-  const [old, left] = [before, after].map(({ statement, columns }) =>
-    itemsOf(statement).slice(columns.length),
-  );
-  const lost = before.columns.filter(({ name }) => columnsNamed(after, [name]).length === 0);
-  const indexName = new RegExp(`KEY (${QUOTED_NAME})`);
-  const clauses = [
-    ...lost.flatMap((column) => {
-      if (column.generated) return [`ADD COLUMN ${column.line}`];
-      return withoutConstraints(column).line === column.line ? [] : [`MODIFY COLUMN ${column.line}`];
-    }),
-    // An index that had further columns still exists, without the dropped one.
-    ...(left ?? [])
-      .filter((item) => !old?.includes(item))
-      .map((item) => `DROP INDEX ${indexName.exec(item)?.[1]}`),
-    ...(old ?? []).filter((item) => !left?.includes(item)).map((item) => `ADD ${item}`),
-  ];
-  return clauses.length > 0 ? [`ALTER TABLE ${quoteTable(before)} ${textOf(clauses.join(', '))};`] : [];
-}
-
-export const DDL_RECORDERS = { truncate, dropTables, dropDatabase, dropColumns } as const;
+export const DROP_RECORDERS = { truncate, dropTables, dropDatabase, dropColumns } as const;

@@ -1,0 +1,39 @@
+/** Commits the rows of some parts on the primary, in one transaction that first locks and merges them. */
+import type { OwnGtids } from '../base/own-gtids.ts';
+import type { Primary } from '../base/primary.ts';
+import type { Journal, PartRange } from '../merge/changes.ts';
+import { merge } from '../merge/merge.ts';
+import { findsConflict } from '../merge/report-outcomes.ts';
+import { NewConflicts } from './check-consent.ts';
+import { assertMerged, assertNoOrphans, assertUnaltered } from './check-primary.ts';
+import { HeldParents, sendBarrier } from './hold-parents.ts';
+import { sendRows } from './send-rows.ts';
+
+export interface CommitContext {
+  readonly primary: Primary;
+  readonly own: OwnGtids;
+  readonly journal: Journal;
+}
+
+/** Does nothing if the GTID has been committed already. Throws NewConflicts unless `skipsConflicts`. */
+export async function commitRows(
+  { primary, own, journal }: CommitContext,
+  gtid: string,
+  parts: PartRange,
+  skipsConflicts: boolean,
+): Promise<void> {
+  using parents = new HeldParents(primary, journal);
+  await primary.transaction(gtid, async (db) => {
+    await parents.beginAttempt();
+    const merged = await merge(journal, db, parts, true);
+    const { tables } = merged;
+    if (!skipsConflicts && (await findsConflict(journal, parts)))
+      throw new NewConflicts('clients have changed some of the rows since the plan was made');
+    for (const table of tables) await assertUnaltered(db, table);
+    const leaving = await sendRows(journal, db, tables);
+    for (const table of tables) await assertMerged(journal.workspace, db, table);
+    await assertNoOrphans(journal, db, tables);
+    await parents.hold(leaving, merged);
+  });
+  if (parents.needsBarrier) await sendBarrier(primary, own);
+}

@@ -1,0 +1,111 @@
+/**
+ * Keeps the secondaries from applying the deletion of a parent before the undo that has taken its children
+ * away. A row that is sent without a check lacks its parent in its write set, by which the secondaries order
+ * transactions. So a second session locks those parents until the undo has committed and has sent a barrier.
+ * The barrier is an empty transaction: it has no write set, and so runs alone on every secondary.
+ */
+import { isMissing } from '../../mysql/accounts/tenant-owners-table.ts';
+import { quoteTable } from '../../mysql/sql/catalog.ts';
+import { areSame, listOf, matches } from '../base/column-sql.ts';
+import type { OwnGtids } from '../base/own-gtids.ts';
+import type { Primary } from '../base/primary.ts';
+import { commitNothing, type UndoSession } from '../base/session.ts';
+import { sql } from '../base/sql.ts';
+import { columnsNamed, type ForeignKey, isSameTable, named, plainColumns } from '../base/table-shape.ts';
+import { ROW } from '../base/workspace.ts';
+import type { Journal } from '../merge/changes.ts';
+import { conditionsFor, SELECT_BY_INDEX, type Values } from '../merge/live-rows.ts';
+import type { Merged } from '../merge/merge.ts';
+import { tableNamed, type WorkingTables } from '../merge/working-tables.ts';
+import { restricts } from './send-rows.ts';
+
+/**
+ * Selects the values of the foreign key `key` in the rows that the undo changes or removes. It leaves out the
+ * parents that are in `parents.live` with a ROW up to `lastExclusive`, because the undo's own transaction has
+ * exclusive locks on those.
+ */
+export function formerParents(
+  table: WorkingTables,
+  key: ForeignKey,
+  parents: WorkingTables | undefined,
+  lastExclusive = 0,
+): Values {
+  const columns = columnsNamed(table.shape, key.columns);
+  const isOwn =
+    parents &&
+    `SELECT 1 FROM ${parents.live} AS parent WHERE ${matches('parent', named(key.parentColumns), 'live', columns)} AND parent.${ROW} <= ${lastExclusive}`;
+  const select = sql`
+    SELECT DISTINCT ${listOf('live', columns)} FROM ${table.live} AS live
+      LEFT JOIN ${table.merged} AS merged ON merged.${ROW} = live.${ROW}
+    WHERE (merged.${ROW} IS NULL OR NOT ${areSame('live', 'merged', plainColumns(table.shape))})${isOwn ? ` AND NOT EXISTS (${isOwn})` : ''}`;
+  return { columns, select };
+}
+
+/** The locks for one transaction of an undo, across its attempts. */
+export class HeldParents implements Disposable {
+  readonly #primary: Primary;
+  readonly #journal: Journal;
+  #session = new DisposableStack();
+  #holder: UndoSession | undefined;
+  /** The locking queries of the last attempt. */
+  #queries: string[] = [];
+  #isLeaving = false;
+
+  constructor(primary: Primary, journal: Journal) {
+    this.#primary = primary;
+    this.#journal = journal;
+  }
+
+  get needsBarrier(): boolean {
+    return this.#isLeaving;
+  }
+
+  /**
+   * Locks the parents that the last attempt has found, before the undo locks their children. A client that
+   * keeps trying to delete one would otherwise get in between each time.
+   */
+  async beginAttempt(): Promise<void> {
+    this.#session.dispose();
+    [this.#session, this.#holder] = [new DisposableStack(), undefined];
+    await this.#lock();
+  }
+
+  /** Locks the former parents of the rows of `leaving`. */
+  async hold(leaving: readonly WorkingTables[], { lastExclusiveRows }: Merged): Promise<void> {
+    const { workspace, tables, foreignKeys } = this.#journal;
+    this.#queries = [];
+    this.#isLeaving = leaving.length > 0;
+    for (const table of leaving)
+      for (const key of foreignKeys.filter((one) => isSameTable(one.child, table.shape) && restricts(one))) {
+        const parents = tableNamed(tables, key.parent);
+        const values = formerParents(table, key, parents, parents && lastExclusiveRows.get(parents));
+        for await (const condition of conditionsFor(workspace, values, key.parentColumns, table.batchRows))
+          this.#queries.push(
+            `${SELECT_BY_INDEX} COUNT(*) FROM ${quoteTable(key.parent)} AS t WHERE ${condition} FOR SHARE`,
+          );
+      }
+    await this.#lock();
+  }
+
+  async #lock(): Promise<void> {
+    if (this.#queries.length === 0) return;
+    this.#holder ??= await this.#primary.beginAnother(this.#session);
+    // A client that deletes a parent may already wait for the undo, and InnoDB cannot see that deadlock.
+    await this.#holder.run('SET innodb_lock_wait_timeout = 1');
+    for (const query of this.#queries)
+      await this.#holder
+        .run(query)
+        .catch((error: unknown) => (isMissing(error) ? [] : Promise.reject(error)));
+  }
+
+  [Symbol.dispose](): void {
+    this.#session.dispose();
+  }
+}
+
+export async function sendBarrier(primary: Primary, own: OwnGtids): Promise<void> {
+  await primary.once(
+    own.gtid('barriers', own.lastIn(await primary.executed(), 'barriers') + 1),
+    commitNothing,
+  );
+}

@@ -1,0 +1,226 @@
+/**
+ * Words what an undo leaves to the user: the constraints and indexes of a dropped column, and the counter of
+ * a truncated table. The statements fit the table as it is now, and one that the rows would fail becomes a
+ * note that says what to do first.
+ */
+import { quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
+import { serverError } from '../../mysql/sql/classify-errors.ts';
+import { autoIncrementOf } from '../../mysql/sql/parse-show-create-table.ts';
+import { quoteName, shownName } from '../../mysql/sql/quote.ts';
+import { type Bytes, bytesOf, textOf } from '../../seed/copy/raw-bytes-session.ts';
+import { keyLinesOf, keyNameIn, namesIn, selectViolations } from '../base/constraint-text.ts';
+import type { UndoSession } from '../base/session.ts';
+import {
+  columnsNamed,
+  hasKeyword,
+  isComputed,
+  isSameTable,
+  lineWithout,
+  readShape,
+  type ShapedColumn,
+  type TableShape,
+} from '../base/table-shape.ts';
+import { isSameColumn, type LoggedDdl, traceTable } from '../base/trace-table.ts';
+import type { Journal } from '../merge/changes.ts';
+import { rowCount } from '../merge/report-outcomes.ts';
+import { tableNamed } from '../merge/working-tables.ts';
+import type { Recording } from '../record/recording.ts';
+
+export interface Advice {
+  readonly statements: string[];
+  /** Whole sentences. */
+  readonly notes: string[];
+}
+
+export interface Circumstances {
+  readonly primary: UndoSession;
+  readonly recording: Recording;
+  readonly journal: Journal;
+  readonly ddl: readonly LoggedDdl[];
+  /** False for a plan, when the primary lacks the columns and their values. */
+  readonly isApplied: boolean;
+}
+
+type Alteration = Recording['alterations'][number];
+
+export async function adviseUser(at: Circumstances): Promise<Advice> {
+  const advice: Advice = { statements: [], notes: [] };
+  for (const alteration of at.recording.alterations.toReversed())
+    await adviseOnColumns(at, alteration, advice);
+  for (const { table: old, time, counter } of at.recording.counters) {
+    const { table } = traceTable(old, time, at.ddl);
+    const present = await presentShape(at, table);
+    if (present && BigInt(autoIncrementOf(present.statement) ?? 1) < BigInt(counter))
+      advice.statements.push(
+        `ALTER TABLE ${quoteTable(table)} AUTO_INCREMENT = ${counter}; -- unless it is higher by now`,
+      );
+  }
+  if (at.isApplied) advice.notes.push(...(await notesOnOrphans(at)));
+  return advice;
+}
+
+const presentShape = async (
+  { primary, journal, isApplied }: Circumstances,
+  table: TableName,
+): Promise<TableShape | undefined> =>
+  isApplied ? readShape(primary, table) : tableNamed(journal.tables, table)?.shape;
+
+const alter = (table: TableName, clauses: readonly Bytes[]): string =>
+  `ALTER TABLE ${quoteTable(table)} ${textOf(clauses.join(', '))};`;
+
+async function adviseOnColumns(
+  at: Circumstances,
+  alteration: Alteration,
+  { statements, notes }: Advice,
+): Promise<void> {
+  const { before, after } = alteration;
+  const present = await presentShape(at, before);
+  if (!present) return;
+  const clauses: Bytes[] = [];
+  for (const old of before.columns.filter(({ name }) => columnsNamed(after, [name]).length === 0)) {
+    const { clause, note } = await adviseOnColumn(at, alteration, old, present);
+    if (clause) clauses.push(clause);
+    if (note) notes.push(`${shownTable(before)}.${shownName(old.name)} ${note}`);
+  }
+  clauses.push(...(await adviseOnKeys(at, alteration, present, notes)));
+  if (clauses.length > 0) statements.push(alter(before, clauses));
+}
+
+/** Returns the clauses for the keys that the rows allow, and adds a note for each of the others. */
+async function adviseOnKeys(
+  at: Circumstances,
+  alteration: Alteration,
+  present: TableShape,
+  notes: string[],
+): Promise<Bytes[]> {
+  const { before } = alteration;
+  const allowed: Bytes[] = [];
+  for (const { line, clauses } of lostKeys(alteration, present)) {
+    const query = at.isApplied ? selectViolations(before, line) : undefined;
+    const count = query ? await countRows(at.primary, query) : 0;
+    if (count === 0) allowed.push(...clauses);
+    else
+      notes.push(
+        `${shownName(namesIn(line)[0] ?? '')} of ${shownTable(before)} cannot be added again yet. Correct the ${rowCount(count)} of this query: ${query}; Then run: ${alter(before, clauses)}`,
+      );
+  }
+  return allowed;
+}
+
+/** Returns the clause that gives a dropped column its old definition, and a note that follows its name. */
+async function adviseOnColumn(
+  at: Circumstances,
+  alteration: Alteration,
+  old: ShapedColumn,
+  present: TableShape,
+): Promise<{ clause?: Bytes; note?: string }> {
+  const { before, time } = alteration;
+  const [now] = columnsNamed(present, [old.name]);
+  if (!now)
+    return old.generated ? { clause: `ADD COLUMN ${old.line} ${positionOf(old, before, present)}` } : {};
+  if (now.line === old.line) return {};
+  // The old definition could change the values that have been written since.
+  if (
+    traceTable(before, time, at.ddl).added.some(({ name }) => isSameColumn(name, old.name)) ||
+    now.definition !== old.definition
+  )
+    return { note: `was added again, and keeps its new definition. It was ${textOf(old.line)}.` };
+  const clause = `MODIFY COLUMN ${old.line}`;
+  const needsValues = hasKeyword(old, 'NOT NULL') && !hasKeyword(old, 'AUTO_INCREMENT');
+  const lacking = needsValues ? await countNulls(at, before, old) : 0;
+  if (lacking === 0) return { clause };
+  return {
+    ...(isComputed(old) && { clause: `MODIFY COLUMN ${lineWithout(old.line, 'NOT(?= NULL)')}` }),
+    note: `has no value in ${rowCount(lacking)}, inserted since it was dropped. Fill it, and then run: ${alter(before, [clause])}`,
+  };
+}
+
+function positionOf(column: ShapedColumn, before: TableShape, present: TableShape): Bytes {
+  const predecessors = before.columns.slice(0, before.columns.indexOf(column));
+  const previous = predecessors.findLast(({ name }) => columnsNamed(present, [name]).length > 0);
+  return previous ? bytesOf(`AFTER ${quoteName(previous.name)}`) : 'FIRST';
+}
+
+/**
+ * Returns the keys and constraints that the mistake has dropped or shortened, and that nobody has replaced.
+ */
+export function lostKeys(
+  { before, after }: Pick<Alteration, 'before' | 'after'>,
+  present: TableShape,
+): { line: Bytes; clauses: Bytes[] }[] {
+  const [left, now] = [keyLinesOf(after), keyLinesOf(present)];
+  const isGone = (name: string): boolean =>
+    columnsNamed(before, [name]).some(({ generated }) => !generated) &&
+    columnsNamed(present, [name]).length === 0;
+  return keyLinesOf(before).flatMap((line) => {
+    const namesake = now.find((one) => keyNameIn(one) === keyNameIn(line));
+    if (left.includes(line) || (namesake && !left.includes(namesake)) || namesIn(line).slice(1).some(isGone))
+      return [];
+    // An index that had further columns still exists, without the dropped one.
+    const drop = namesake ? [bytesOf(`DROP INDEX ${quoteName(namesIn(line)[0] ?? '')}`)] : [];
+    return { line, clauses: [...drop, `ADD ${line}`] };
+  });
+}
+
+/**
+ * Counts the rows of a query. Returns 0 if a column, table or database in it is missing, because the
+ * statement that the user is told to run then fails with its own error.
+ */
+const countRows = (primary: UndoSession, query: string): Promise<number> =>
+  primary
+    .number(`SELECT COUNT(*) FROM (${query}) AS found`)
+    .catch((error: unknown) =>
+      MISSING_ERRORS.includes(serverError(error) ?? 0) ? 0 : Promise.reject(error),
+    );
+const MISSING_ERRORS = [1049, 1054, 1146];
+
+/** Counts the rows that lack a value in a column. In a plan, it takes the merged rows for the live ones. */
+async function countNulls(
+  { primary, journal, isApplied }: Circumstances,
+  name: TableName,
+  column: ShapedColumn,
+): Promise<number> {
+  const nullsIn = (db: UndoSession, from: string): Promise<number> =>
+    db.number(`SELECT COUNT(*) FROM ${from} WHERE ${quoteName(column.name)} IS NULL`);
+  if (isApplied) return nullsIn(primary, quoteTable(name));
+  const table = tableNamed(journal.tables, name);
+  const location = table?.location();
+  // A constant default gives every row a value.
+  if (!table || (hasKeyword(column, 'DEFAULT') && !isComputed(column))) return 0;
+  const isAbsent = table.absentColumns().includes(column.name);
+  const live =
+    location &&
+    (isAbsent
+      ? primary.number(`SELECT COUNT(*) FROM ${quoteTable(location)}`)
+      : nullsIn(primary, quoteTable(location)));
+  const { db } = journal.workspace;
+  return Math.max(
+    0,
+    ((await live) ?? 0) - (await nullsIn(db, table.live)) + (await nullsIn(db, table.merged)),
+  );
+}
+
+/** Rows that were written under a new table may lack their parent in the old one. */
+async function notesOnOrphans({ primary, recording, journal, ddl }: Circumstances): Promise<string[]> {
+  const isOld = (table: TableName): boolean =>
+    recording.tables.some(({ shape }) => isSameTable(shape, table));
+  const wasReplaced = ({ schema, name }: TableName): boolean =>
+    ddl.some(
+      ({ changes: [change] }) =>
+        change?.verb === 'CREATE TABLE' && change.database === schema && change.table === name,
+    );
+  const notes: string[] = [];
+  for (const { name, child, parent } of journal.foreignKeys) {
+    if (isOld(child) || !isOld(parent) || !wasReplaced(parent)) continue;
+    const shape = await readShape(primary, child);
+    const line =
+      shape && keyLinesOf(shape).find((one) => keyNameIn(one) === `constraint ${name.toLowerCase()}`);
+    const query = line && selectViolations(child, line);
+    const count = query ? await countRows(primary, query) : 0;
+    if (count > 0)
+      notes.push(
+        `The old ${shownTable(parent)} has no parent for ${rowCount(count)} of ${shownTable(child)}. This query lists them: ${query};`,
+      );
+  }
+  return notes;
+}

@@ -1,0 +1,222 @@
+/**
+ * Builds the statements that separate the new tables from the others, from a snapshot of the primary's
+ * definitions. The caller runs them and takes a new snapshot, until that yields no more statements. This file
+ * does no I/O.
+ */
+import { hash } from 'node:crypto';
+import { quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
+import { quoteName, shownName } from '../../mysql/sql/quote.ts';
+import { type Bytes, bytesOf, textOf } from '../../seed/copy/raw-bytes-session.ts';
+import type { StoredObject } from '../../seed/copy/read-stored-objects.ts';
+import {
+  type Constraint,
+  constraintsOf,
+  dropClauseOf,
+  keyLinesOf,
+  namesIn,
+  parentIn,
+  replaceConstraints,
+  withParent,
+} from '../base/constraint-text.ts';
+import { CannotUndo } from '../base/session.ts';
+import { columnsNamed, type ForeignKey, isSameTable, type TableShape } from '../base/table-shape.ts';
+import type { DroppedTable } from '../record/recording.ts';
+import type { Replacement } from './find-replacements.ts';
+
+export interface NewTable extends Replacement {
+  readonly shape: TableShape;
+  readonly triggers: readonly StoredObject[];
+}
+
+export interface Snapshot {
+  /** The start of the names that the undo gives (`OwnGtids`). */
+  readonly prefix: string;
+  readonly dropped: readonly DroppedTable[];
+  readonly present: readonly NewTable[];
+  /** All foreign keys of the primary. */
+  readonly foreignKeys: readonly ForeignKey[];
+}
+
+/** Returns the name that a constraint has while its own name is needed elsewhere. */
+export const freeName = (prefix: string, name: string): string =>
+  `${prefix}${hash('sha256', name.toLowerCase(), 'hex').slice(0, 16)}`;
+
+const isSameName = (one: string, other: string): boolean => one.toLowerCase() === other.toLowerCase();
+
+export class NewTables {
+  /** The tables that are moved, and those that keep their names but are in the way of an old table. */
+  readonly tables: readonly NewTable[];
+  readonly #at: Snapshot;
+
+  /** Throws CannotUndo if a foreign key of another table could not refer to the old table again. */
+  constructor(snapshot: Snapshot) {
+    this.#at = snapshot;
+    this.tables = snapshot.present.filter((one) => one.moves || this.#isInTheWay(one));
+    for (const key of snapshot.foreignKeys) this.#assertCanFollow(key);
+  }
+
+  has(table: TableName): boolean {
+    return this.tables.some((one) => isSameTable(one.table, table));
+  }
+
+  /** Returns the old table to which a foreign key must refer, if it refers to a new one from outside them. */
+  oldParentOf({ child, parent, columns }: ForeignKey): TableShape | undefined {
+    const { replaces, moves } = this.#newParentOf({ child, parent }) ?? {};
+    const didBefore = replaces?.childKeys.some(
+      (key) => isSameTable(key.child, child) && isSameName(`${key.columns}`, `${columns}`),
+    );
+    return moves || didBefore ? replaces?.shape : undefined;
+  }
+
+  /** What the user must know before consenting, in whole sentences. */
+  get notes(): string[] {
+    const old = this.#at.dropped.flatMap(({ triggers }) => triggers);
+    const lost = this.tables
+      .flatMap((one) => this.#triggersToDrop(one))
+      .filter(({ statement }) => !old.some((one) => one.statement === statement));
+    return [
+      ...this.tables
+        .filter(({ replaces }) => !replaces)
+        .map(
+          ({ table }) =>
+            `No old table takes the place of ${shownTable(table)}. If an earlier transaction has dropped one of that name, pass its GTID too.`,
+        ),
+      ...lost.map(
+        (trigger) =>
+          `No old table has the trigger ${shownTable(trigger)} as it is now, so it goes out of use: ${textOf(trigger.statement)}`,
+      ),
+      ...this.#at.foreignKeys.flatMap((key) => {
+        const parent = this.oldParentOf(key);
+        return parent
+          ? `The foreign key ${shownName(key.name)} of ${shownTable(key.child)} will refer to the old ${shownTable(parent)}. A row that was written since may then lack its parent, or have another one.`
+          : [];
+      }),
+    ];
+  }
+
+  /** Frees the names of the old tables' constraints. */
+  renameConstraints(): Bytes[] {
+    return this.tables.flatMap((one) => {
+      const taken = constraintsOf(one.shape).filter((constraint) => this.#mustRename(one, constraint));
+      const pairs = taken.map((old) => [old, { ...old, name: freeName(this.#at.prefix, old.name) }] as const);
+      return taken.length > 0 ? replaceConstraints(one.shape, pairs) : [];
+    });
+  }
+
+  /**
+   * A moved table must not act on the live ones. Its trigger would write to them, and its foreign key would
+   * restrict them or let them cascade into the kept rows.
+   */
+  cutTies(): Bytes[] {
+    const isMoved = (table: TableName): boolean =>
+      this.tables.some((one) => one.moves && isSameTable(one.table, table));
+    return this.tables.flatMap((one) => {
+      const { shape, moves } = one;
+      const crossing = constraintsOf(shape).filter(
+        ({ isForeignKey, body }) => moves && isForeignKey && !isMoved(parentIn(body, shape.schema)),
+      );
+      const dropKeys = `ALTER TABLE ${bytesOf(quoteTable(shape))} ${crossing.map(dropClauseOf).join(', ')}, ALGORITHM = INPLACE, LOCK = NONE`;
+      return [
+        ...(crossing.length > 0 ? [dropKeys] : []),
+        ...this.#triggersToDrop(one).map((trigger) =>
+          bytesOf(`DROP TRIGGER IF EXISTS ${quoteTable(trigger)}`),
+        ),
+      ];
+    });
+  }
+
+  /**
+   * Points the keys of another table at the old parents, whose rename they then follow. MySQL cannot drop and
+   * add a key of one name in one statement. So a key first gets a free name, and in the next statement its
+   * own again, which `realNames` has. Returns undefined if the table needs neither.
+   */
+  returnToOldParents(
+    child: TableShape,
+    realNames: ReadonlyMap<string, string>,
+    temporaryOf: (table: TableName) => TableName,
+  ): Bytes | undefined {
+    const pairs = constraintsOf(child).flatMap((now): [Constraint, Constraint][] => {
+      const key = this.#at.foreignKeys.find(
+        (one) => now.isForeignKey && one.name === now.name && isSameTable(one.child, child),
+      );
+      const old = key && this.oldParentOf(key);
+      if (old)
+        return [
+          [
+            now,
+            {
+              ...now,
+              name: freeName(this.#at.prefix, now.name),
+              body: withParent(now.body, temporaryOf(old)),
+            },
+          ],
+        ];
+      const name = key && realNames.get(key.name);
+      return name ? [[now, { ...now, name }]] : [];
+    });
+    return pairs.length > 0 ? replaceConstraints(child, pairs) : undefined;
+  }
+
+  /**
+   * Returns the new table to which a foreign key refers, if any. It ignores the keys of new tables, and those
+   * of the old tables that the undo is filling under temporary names.
+   */
+  #newParentOf({ child, parent }: Pick<ForeignKey, 'child' | 'parent'>): NewTable | undefined {
+    const { present, prefix } = this.#at;
+    const isOutside =
+      !child.name.startsWith(prefix) && !present.some(({ table }) => isSameTable(table, child));
+    return isOutside ? present.find(({ table }) => isSameTable(table, parent)) : undefined;
+  }
+
+  /**
+   * True if a constraint of a new table must be renamed. A table that is moved aside gives up all its
+   * constraint names, because a migration that runs again will need them. Any other table gives up only those
+   * that an old table needs.
+   */
+  #mustRename({ moves, shape }: NewTable, { name }: Constraint): boolean {
+    if (moves) return !name.startsWith(this.#at.prefix);
+    return this.#at.dropped.some(
+      (old) =>
+        old.shape.schema === shape.schema &&
+        constraintsOf(old.shape).some((one) => isSameName(one.name, name)),
+    );
+  }
+
+  #triggersToDrop({ moves, triggers }: NewTable): StoredObject[] {
+    const old = this.#at.dropped.flatMap((table) => table.triggers);
+    return triggers.filter(
+      ({ schema, name }) => moves || old.some((one) => one.schema === schema && isSameName(one.name, name)),
+    );
+  }
+
+  #isInTheWay(one: NewTable): boolean {
+    return (
+      constraintsOf(one.shape).some(
+        (constraint) => constraint.name.startsWith(this.#at.prefix) || this.#mustRename(one, constraint),
+      ) ||
+      this.#triggersToDrop(one).length > 0 ||
+      this.#at.foreignKeys.some((key) => isSameTable(key.parent, one.table) && this.oldParentOf(key))
+    );
+  }
+
+  #assertCanFollow(key: ForeignKey): void {
+    const [parent, old] = [this.#newParentOf(key), this.oldParentOf(key)];
+    if (parent && (old ? !fitsLike(old, parent.shape, key.parentColumns) : parent.moves))
+      throw new CannotUndo(
+        `${shownTable(key.child)} refers to the new table ${shownTable(key.parent)}, and no old table has those columns and their index`,
+        `Run the same command after this statement: ALTER TABLE ${quoteTable(key.child)} DROP FOREIGN KEY ${quoteName(key.name)};`,
+      );
+  }
+}
+
+/** True if a foreign key to these columns of the table `now` can also refer to those of `old`. */
+function fitsLike(old: TableShape, now: TableShape, names: readonly string[]): boolean {
+  // The columns of a foreign key can be strings of different lengths.
+  const typesIn = (shape: TableShape): string =>
+    `${columnsNamed(shape, names).map(({ definition, collation }) => collation ?? definition)}`;
+  const isIndexed = keyLinesOf(old).some((line) => {
+    const columns = namesIn(line).slice(line.startsWith('PRIMARY KEY') ? 0 : 1);
+    return !line.startsWith('CONSTRAINT') && isSameName(`${columns.slice(0, names.length)}`, `${names}`);
+  });
+  return isIndexed && typesIn(old) === typesIn(now);
+}

@@ -1,0 +1,111 @@
+/**
+ * Builds the statements that list and encode the rows to send. The temporary table `different` has the rows
+ * in which `live` and `merged` differ. A row that is both deleted and inserted is replaced.
+ */
+import type { RowKind } from '../../mysql/binlog/row-images.ts';
+import { all, areSame, copiesOf, listOf, matches } from '../base/column-sql.ts';
+import { sql } from '../base/sql.ts';
+import {
+  columnsNamed,
+  type ForeignKey,
+  type KeyPart,
+  named,
+  namesOf,
+  plainColumns,
+} from '../base/table-shape.ts';
+import { ROW } from '../base/workspace.ts';
+import { INEXACT, tableNamed, type WorkingTables } from '../merge/working-tables.ts';
+
+export const CREATE_DIFFERENT = `CREATE TEMPORARY TABLE different (place BIGINT AUTO_INCREMENT PRIMARY KEY, ${ROW} BIGINT, is_deleted BOOL, is_inserted BOOL)`;
+const INSERT = `INSERT INTO different (${ROW}, is_deleted, is_inserted)`;
+
+/**
+ * Lists the rows to remove to which no row refers. The merge has copied all children in the undo's tables,
+ * and has found none in others.
+ */
+export function listChildless(
+  { shape, live, merged }: WorkingTables,
+  incoming: readonly ForeignKey[],
+  tables: readonly WorkingTables[],
+): string {
+  const isChildless = incoming.flatMap(({ child, columns }) => {
+    const children = tableNamed(tables, child)?.live;
+    return children
+      ? `NOT EXISTS (SELECT 1 FROM ${children} AS child WHERE ${matches('child', named(columns), 'live', shape.key)})`
+      : [];
+  });
+  return sql`
+    ${INSERT}
+    SELECT live.${ROW}, TRUE, FALSE FROM ${live} AS live
+    WHERE NOT EXISTS (SELECT 1 FROM ${merged} AS merged WHERE merged.${ROW} = live.${ROW}) AND ${all(isChildless)}`;
+}
+
+/** Removes the listed rows from `live`, once the primary has deleted them. */
+export const forgetListed = ({ live }: WorkingTables): string =>
+  `DELETE live FROM different STRAIGHT_JOIN ${live} AS live ON live.${ROW} = different.${ROW}`;
+
+export const listChanged = ({ shape, live, merged }: WorkingTables): string => sql`
+  ${INSERT}
+  SELECT live.${ROW}, merged.${ROW} IS NULL, FALSE FROM ${live} AS live
+    LEFT JOIN ${merged} AS merged ON merged.${ROW} = live.${ROW}
+  WHERE merged.${ROW} IS NULL OR NOT ${areSame('live', 'merged', plainColumns(shape))}`;
+
+export const listNew = ({ merged }: WorkingTables): string =>
+  `${INSERT} SELECT ${ROW}, FALSE, TRUE FROM ${merged} WHERE ${ROW} < 0`;
+
+/** Marks for replacement the updated rows that hold a unique value which another updated row gets. */
+export const markHolders = ({ live, merged }: WorkingTables, key: readonly KeyPart[]): string[] => [
+  sql`
+    CREATE TEMPORARY TABLE holders SELECT different.place FROM different
+      STRAIGHT_JOIN ${live} AS live ON live.${ROW} = different.${ROW}
+      STRAIGHT_JOIN ${merged} AS rival ON ${matches('rival', key, 'live')} AND rival.${ROW} > 0 AND rival.${ROW} <> live.${ROW}
+    WHERE NOT different.is_deleted`,
+  'UPDATE holders STRAIGHT_JOIN different USING (place) SET is_deleted = TRUE, is_inserted = TRUE',
+  'DROP TEMPORARY TABLE holders',
+];
+
+export const findInexactInsert = ({ live }: WorkingTables): string => sql`
+  SELECT 1 FROM different STRAIGHT_JOIN ${live} AS live ON live.${ROW} = different.${ROW}
+  WHERE different.is_inserted AND live.${INEXACT} LIMIT 1`;
+
+/**
+ * Selects 1 if sending a table inserts a row, or changes a row's values in these columns or in a unique key.
+ * A parent that a child needs may then not exist until the table has been sent.
+ */
+export function findGainedValues({ shape, live, merged }: WorkingTables, names: readonly string[]): string {
+  const fixed = columnsNamed(shape, [...names, ...shape.uniques.flatMap(namesOf)]);
+  return sql`
+    SELECT 1 FROM ${merged} AS merged LEFT JOIN ${live} AS live ON live.${ROW} = merged.${ROW}
+    WHERE live.${ROW} IS NULL OR NOT ${areSame('live', 'merged', fixed)} LIMIT 1`;
+}
+
+/** The listed rows from the place `first` to `last` that need one kind of event. */
+export interface Batch {
+  readonly kind: RowKind;
+  readonly first: number;
+  readonly last: number;
+}
+
+const EVENTS = {
+  delete: { condition: 'different.is_deleted', sides: ['live'] },
+  update: { condition: 'NOT (different.is_deleted OR different.is_inserted)', sides: ['live', 'merged'] },
+  insert: { condition: 'different.is_inserted', sides: ['merged'] },
+} as const;
+
+const isInBatch = ({ kind, first, last }: Batch): string =>
+  `${EVENTS[kind].condition} AND different.place BETWEEN ${first} AND ${last}`;
+
+export const findListed = (batch: Batch): string =>
+  `SELECT 1 FROM different WHERE ${isInBatch(batch)} LIMIT 1`;
+
+/** Returns an INSERT for each image that the batch's events need, whose rows MySQL then logs. */
+export function encodeListed(table: WorkingTables, batch: Batch): string[] {
+  const columns = plainColumns(table.shape);
+  return EVENTS[batch.kind].sides.map(
+    (side) => sql`
+      INSERT INTO ${table.encoder} (${listOf('', columns)})
+      SELECT ${copiesOf(side, columns)} FROM different
+        STRAIGHT_JOIN ${table[side]} AS ${side} ON ${side}.${ROW} = different.${ROW}
+      WHERE ${isInBatch(batch)} ORDER BY different.place`,
+  );
+}

@@ -1,0 +1,162 @@
+/** Copies recorded rows into working tables that have the columns and types which their table has now. */
+import { shownTable } from '../../mysql/sql/catalog.ts';
+import { quoteName } from '../../mysql/sql/quote.ts';
+import { copyOf, isScalar, listOf, of } from '../base/column-sql.ts';
+import { CannotUndo, excludeAdvice } from '../base/session.ts';
+import { sql } from '../base/sql.ts';
+import {
+  columnsNamed,
+  hasKeyword,
+  plainColumns,
+  type ShapedColumn,
+  type TableShape,
+} from '../base/table-shape.ts';
+import { isSameColumn, type Trace } from '../base/trace-table.ts';
+import { ID, type Workspace } from '../base/workspace.ts';
+import type { RowCopies } from '../record/recording.ts';
+import { type AddedValue, findAddedValue } from './added-columns.ts';
+
+/**
+ * A live column, and the column from which it gets its values. That one is in the table with the alias
+ * `from`.
+ */
+export interface ColumnPair {
+  readonly from: string;
+  readonly old: ShapedColumn;
+  readonly now: ShapedColumn;
+}
+
+/** Pairs the columns of a recorded table with the live ones that they have become. */
+export const pairColumns = (
+  recorded: readonly ShapedColumn[],
+  live: TableShape,
+  { nameOf }: Trace,
+): ColumnPair[] =>
+  recorded.flatMap((old) =>
+    columnsNamed(live, [nameOf(old.name) ?? '']).map((now) => ({ from: 'recorded', old, now })),
+  );
+
+export interface AddedColumns {
+  /** See `TableStep`. A column whose default is an expression is in neither list. */
+  readonly filled: ShapedColumn[];
+  readonly unknown: ShapedColumn[];
+}
+
+export class RowConverter {
+  readonly #workspace: Workspace;
+  readonly #shape: TableShape;
+  readonly #values = new Map<string, AddedValue>();
+
+  /** `shape` is the table as the undo will write to it. */
+  constructor(workspace: Workspace, shape: TableShape) {
+    this.#workspace = workspace;
+    this.#shape = shape;
+  }
+
+  /**
+   * Copies the rows whose IDs meet the condition `range` into the table `into`. Throws CannotUndo if a later
+   * ALTER TABLE makes that inexact.
+   */
+  async convert(recorded: RowCopies, trace: Trace, into: string, range: string): Promise<AddedColumns> {
+    const { db } = this.#workspace;
+    const all = pairColumns(recorded.shape.columns, this.#shape, trace);
+    const pairs = all.filter(({ old, now }) => old.generated !== 'virtual' && !now.generated);
+    const { replayed, ...added } = await this.#addedColumns(all, trace);
+    await db.run(copyRows(recorded.table, [...pairs, ...replayed], into, range));
+    const isLost = async (pair: ColumnPair): Promise<boolean> =>
+      (await db.number(findLostValue(recorded.table, pair, into, range))) > 0;
+    for (const pair of replayed)
+      if (await isLost(pair)) added.unknown.push(pair.now);
+      else if (!hasKeyword(pair.now, 'ON UPDATE')) added.filled.push(pair.now);
+    // A generated value comes out differently if it depends on the writer's time zone or another setting.
+    const generated = all.filter(({ old, now }) => old.generated === 'stored' && old.line === now.line);
+    for (const pair of [...pairs.filter(({ old, now }) => old.line !== now.line), ...generated])
+      if (await isLost(pair)) throw this.#refusal(pair, recorded.shape);
+    return added;
+  }
+
+  /**
+   * Groups the columns that were added since the step by what is known of their values in the recorded rows.
+   * `replayed` has those whose value `findAddedValue` has stored in a working table.
+   */
+  async #addedColumns(
+    pairs: readonly ColumnPair[],
+    trace: Trace,
+  ): Promise<AddedColumns & { replayed: ColumnPair[] }> {
+    const found = {
+      filled: [] as ShapedColumn[],
+      unknown: [] as ShapedColumn[],
+      replayed: [] as ColumnPair[],
+    };
+    const added = plainColumns(this.#shape).filter((column) => !pairs.some(({ now }) => now === column));
+    for (const now of added) {
+      const value = await this.#valueOf(now, trace);
+      if (value.is === 'replayed') found.replayed.push({ from: value.table, old: value.column, now });
+      else if (value.is === 'default') found.filled.push(now);
+      else if (value.is === 'unknown') found.unknown.push(now);
+    }
+    return found;
+  }
+
+  async #valueOf(column: ShapedColumn, trace: Trace): Promise<AddedValue> {
+    const added = trace.added.find(({ name }) => isSameColumn(name, column.name));
+    if (!added) return { is: 'unknown' };
+    const key = JSON.stringify(added);
+    const value =
+      this.#values.get(key) ?? (await findAddedValue(this.#workspace, column, added, this.#shape.collation));
+    this.#values.set(key, value);
+    return value;
+  }
+
+  #refusal({ old, now }: ColumnPair, recorded: TableShape): CannotUndo {
+    const column = `the column ${quoteName(now.name)} of ${shownTable(this.#shape)}`;
+    if (now.generated)
+      return new CannotUndo(
+        `${column} depends on the settings of the session that wrote it`,
+        excludeAdvice(recorded),
+      );
+    const wasNullable = hasKeyword(now, 'NOT NULL') && !hasKeyword(old, 'NOT NULL');
+    return new CannotUndo(
+      `${column} has been altered since, and cannot hold all old values unchanged`,
+      `Its type was ${old.definition}${wasNullable ? ', and it allowed NULL' : ''}. Let it hold those values again, and run the same command. ${excludeAdvice(recorded)}`,
+    );
+  }
+}
+
+export function copyRows(
+  recorded: string,
+  pairs: readonly ColumnPair[],
+  into: string,
+  range: string,
+): string {
+  const values = pairs.map(({ from, old, now }) =>
+    old.definition === now.definition ? copyOf(from, old) : of(from, old),
+  );
+  return sql`
+    INSERT INTO ${into} (${ID}, ${listOf(
+      '',
+      pairs.map(({ now }) => now),
+    )})
+    SELECT ${ID}, ${values.join(', ')} FROM ${tablesOf(recorded, pairs)}
+    WHERE ${range}`;
+}
+
+/** Selects 1 if a converted row lacks the value that it should have in one column. */
+export const findLostValue = (recorded: string, pair: ColumnPair, into: string, range: string): string => sql`
+  SELECT 1 FROM ${tablesOf(recorded, [pair])} JOIN ${into} AS converted USING (${ID})
+  WHERE ${range} AND NOT (${isConvertedExactly(pair)}) LIMIT 1`;
+
+const tablesOf = (recorded: string, pairs: readonly ColumnPair[]): string =>
+  [`${recorded} AS recorded`, ...pairs.flatMap(({ from }) => (from === 'recorded' ? [] : from))].join(
+    ' JOIN ',
+  );
+
+function isConvertedExactly({ from, old, now }: ColumnPair): string {
+  const isSameType = old.definition === now.definition && old.charset === now.charset;
+  const comparable = (alias: string, column: ShapedColumn): string => {
+    const value = isSameType ? copyOf(alias, column) : of(alias, column);
+    if (isScalar(old) && isScalar(now)) return value;
+    return `CAST(${!isSameType && (old.charset || now.charset) ? `CONVERT(${value} USING utf8mb4)` : value} AS BINARY)`;
+  };
+  return `${comparable(from, old)} <=> ${comparable('converted', now)}`;
+}

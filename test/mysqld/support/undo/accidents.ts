@@ -1,0 +1,357 @@
+/**
+ * Plays a seeded history with the accidents of real work: mistakes without foreign key checks, old orphans,
+ * dumps that are loaded over the data, and migrations afterwards. A twin database gets only the good
+ * statements. A good write is committed only if it does the same in both, so an undo must lead to exactly the
+ * twin's rows and definitions, and can have a conflict only in a row that such a write has changed.
+ */
+import type { Connection } from 'mysql2/promise';
+import type { ConflictRow, UndoResult } from '../../../../src/api/undo.ts';
+import type { Random } from '../../../support/random.ts';
+import { migrationOf, schemaOf, TABLES, type Table } from './accident-moves.ts';
+import { definitionsOf, type GtidsOf, type History, rowsOf } from './history.ts';
+
+/** Values by `table id column`, with the names that the tables had at first. */
+type Cells = Map<string, string>;
+
+const IDS = [1, 2, 3, 4, 5, 6];
+/** The errors of a statement that the rows or the definitions refuse. */
+const REFUSALS = [1054, 1062, 1146, 1451, 1452, 1553, 1701, 1828, 3730];
+
+const deltaOf = (before: Cells, after: Cells): string[] =>
+  [...new Set([...before.keys(), ...after.keys()])].flatMap((cell) =>
+    before.get(cell) === after.get(cell) ? [] : `${cell}=${after.get(cell)}`,
+  );
+
+export class Accidents implements History {
+  readonly live: string;
+  readonly gtids: string[] = [];
+  readonly log: string[] = [];
+  readonly isIndependent = true;
+  readonly #twin: string;
+  readonly #db: Connection;
+  readonly #random: Random;
+  /** False for a history whose mistakes are only row changes, and that has no migration. */
+  readonly #hasDdl: boolean;
+  /** The present names of the tables, and of their columns `code`. */
+  readonly #names: Record<Table, string> = { authors: 'authors', books: 'books', loans: 'loans' };
+  readonly #codes: Record<Table, string> = { authors: 'code', books: 'code', loans: 'code' };
+  /** The tables that the live database lacks, or has in a new form. */
+  readonly #lost = new Map<Table, 'dropped' | 'replaced'>();
+  /** The replaced tables whose new form the user has renamed. */
+  readonly #renamedAway = new Set<Table>();
+  readonly #withoutExtra = new Set<Table>();
+  /** The cells that mistakes have written, with their values, and the rows that good writes have changed. */
+  readonly #mistaken = new Set<string>();
+  readonly #written = new Set<string>();
+  /** The good writes to tables that have replaced old ones, as the table and the row's id. */
+  readonly #toNewTables: [Table, number][] = [];
+  #serial = 100;
+
+  constructor(db: Connection, name: string, random: Random) {
+    [this.live, this.#twin, this.#db, this.#random] = [`live${name}`, `twin${name}`, db, random];
+    this.#hasDdl = random.chance(0.65);
+  }
+
+  #next = (): number => ++this.#serial;
+  #table = (): Table => this.#random.pick(TABLES);
+  #id = (): number => this.#random.pick(IDS);
+
+  #insert(table: Table, id: number, ref: number | 'NULL' = this.#id(), verb = 'INSERT'): string {
+    const extra = this.#withoutExtra.has(table) ? '' : `, extra = ${this.#next()}`;
+    return `${verb} INTO ${this.#names[table]} SET id = ${id}, ref = ${ref}, ${this.#codes[table]} = ${this.#next()}, amount = ${this.#next()}${extra}`;
+  }
+
+  async create(): Promise<void> {
+    const statements = [
+      ...schemaOf(this.#random),
+      'SET foreign_key_checks = OFF',
+      ...TABLES.flatMap((table) =>
+        IDS.map((id) =>
+          this.#insert(table, id, this.#random.pick([this.#id(), this.#id(), this.#id(), 'NULL', 900])),
+        ),
+      ),
+      'SET foreign_key_checks = ON',
+      'CREATE TRIGGER stamped BEFORE INSERT ON loans FOR EACH ROW SET NEW.amount = NEW.amount + 10000',
+      'CREATE VIEW totals AS SELECT 1 AS old',
+    ];
+    for (const database of [this.live, this.#twin])
+      await this.#runIn(database, [`CREATE DATABASE ${database}`], statements);
+    this.log.push(...statements);
+  }
+
+  /** Runs statements until one is refused, and resolves with false if one is. */
+  async #runIn(database: string, first: readonly string[], statements: readonly string[]): Promise<boolean> {
+    try {
+      for (const statement of [...first, `USE ${database}`, ...statements]) await this.#db.query(statement);
+      return true;
+    } catch (error) {
+      if (!REFUSALS.includes((error as { errno: number }).errno)) throw error;
+      this.log.push(`refused in ${database}: ${(error as Error).message}`);
+      return false;
+    }
+  }
+
+  async play(gtidsOf: GtidsOf): Promise<void> {
+    // Both databases must get the same time in a new column with CURRENT_TIMESTAMP.
+    await this.#db.query("SET timestamp = 1750000000.123456, time_zone = '+02:00'");
+    for (let count = 1 + this.#random.below(3); count > 0; count -= 1) {
+      const before = await this.#cells(this.live);
+      const statements = await this.#mistake();
+      this.log.push(`mistake: ${statements.join('; ')}`);
+      this.gtids.push(await gtidsOf(() => this.#runIn(this.live, [], statements)));
+      await this.#db.query('SET foreign_key_checks = ON');
+      for (const change of deltaOf(before, await this.#cells(this.live))) this.#mistaken.add(change);
+      for (let moves = this.#random.below(count === 1 ? 7 : 3); moves > 0; moves -= 1) await this.#goodMove();
+    }
+    await this.#db.query("SET timestamp = DEFAULT, time_zone = '+00:00'");
+  }
+
+  async #mistake(): Promise<string[]> {
+    const usable = TABLES.filter((table) => !this.#lost.has(table));
+    if (usable.length === 0) return [];
+    const checks = `SET foreign_key_checks = ${this.#random.pick(['OFF', 'OFF', 'ON'])}`;
+    const some = () => this.#random.pick([usable, usable.toReversed(), [this.#random.pick(usable)]]);
+    const rows = () =>
+      Array.from({ length: 1 + this.#random.below(3) }, () =>
+        this.#rowMistake(this.#random.pick(usable)),
+      ).flat();
+    if (!this.#hasDdl || this.#random.chance(0.35)) return [checks, ...rows()];
+    const ddl = await this.#random.pick([
+      async () =>
+        some().flatMap((table) => [
+          `TRUNCATE ${this.#names[table]}`,
+          ...(this.#random.chance(0.5) ? this.#stale(table) : []),
+        ]),
+      async () => some().map((table) => this.#drop(table, 'dropped')),
+      () => this.#dump(some()),
+      () => this.#fresh(usable),
+      async () => {
+        const table = this.#random.pick(usable);
+        const isLost = this.#withoutExtra.has(table);
+        this.#withoutExtra.add(table);
+        return isLost ? [] : [`ALTER TABLE ${this.#names[table]} DROP COLUMN extra`];
+      },
+    ])();
+    return ['SET foreign_key_checks = OFF', ...ddl];
+  }
+
+  #rowMistake(table: Table): string[] {
+    const name = this.#names[table];
+    const where = `WHERE id ${this.#random.pick(['>=', '<=', '='])} ${this.#id()}`;
+    const id = this.#next();
+    const child = TABLES[TABLES.indexOf(table) + 1];
+    return this.#random.pick([
+      () => [`DELETE FROM ${name} ${where}`],
+      () => [`DELETE FROM ${name} ${where}`],
+      () => [`UPDATE ${name} SET amount = ${this.#next()} ${where}`],
+      () => [`UPDATE ${name} SET ref = ${this.#random.pick([this.#id(), 800])} ${where}`],
+      () => [this.#insert(table, this.#id(), this.#id(), 'REPLACE')],
+      // A dump of rows has the tables in the order of their names, and so may have a child before its parent.
+      () => [
+        ...(child && !this.#lost.has(child) ? [this.#insert(child, this.#next(), id)] : []),
+        this.#insert(table, id),
+      ],
+    ])();
+  }
+
+  /** Returns the rows of another system, which have some of the ids. */
+  #stale = (table: Table): string[] =>
+    IDS.filter(() => this.#random.chance(0.6)).map((id) => this.#insert(table, id));
+
+  #drop(table: Table, fate: 'dropped' | 'replaced'): string {
+    this.#lost.set(table, fate);
+    return `DROP TABLE IF EXISTS ${this.#names[table]}`;
+  }
+
+  #definitionOf = async (table: Table): Promise<string> =>
+    `${(await rowsOf(this.#db, `SHOW CREATE TABLE ${this.live}.${this.#names[table]}`))[0]?.[1]}`;
+
+  /** Returns what mysqldump writes for these tables. */
+  async #dump(tables: readonly Table[]): Promise<string[]> {
+    const statements: string[] = [];
+    for (const table of tables) {
+      const name = this.#names[table];
+      statements.push(
+        this.#drop(table, 'replaced'),
+        await this.#definitionOf(table),
+        `/*!40000 ALTER TABLE ${name} DISABLE KEYS */`,
+      );
+      statements.push(...this.#stale(table), `/*!40000 ALTER TABLE ${name} ENABLE KEYS */`);
+      if (table === 'loans')
+        statements.push(`CREATE TRIGGER stamped BEFORE INSERT ON ${name} FOR EACH ROW SET NEW.amount = 1`);
+    }
+    return [
+      ...statements,
+      'DROP VIEW IF EXISTS totals',
+      `CREATE VIEW totals AS SELECT 1 AS ${this.#random.pick(['old', 'new'])}`,
+    ];
+  }
+
+  /** Returns what Laravel's migrate:fresh sends: it adds each foreign key after it has created the tables. */
+  async #fresh(tables: readonly Table[]): Promise<string[]> {
+    const [created, keys]: [string[], string[]] = [[], []];
+    for (const table of tables) {
+      const statement = await this.#definitionOf(table);
+      const [line = '', key] = /,\n {2}(CONSTRAINT \S+ FOREIGN KEY [^\n]*?)(?=,?\n)/.exec(statement) ?? [];
+      created.push(statement.replace(line, ''));
+      keys.push(`alter table ${this.#names[table]} add ${key}`);
+      this.#lost.set(table, 'replaced');
+    }
+    return [`drop table ${tables.map((table) => this.#names[table])}`, ...created, ...keys];
+  }
+
+  async #goodMove(): Promise<void> {
+    const table = this.#table();
+    const fate = this.#lost.get(table);
+    if (fate === 'replaced') await this.#useNewTable(table);
+    else if (fate === 'dropped') await this.#createAgain(table);
+    else if (this.#hasDdl && this.#random.chance(0.4)) await this.#migrate(table);
+    else await this.#goodWrite(table);
+  }
+
+  /** The application creates a table that it misses. Sometimes the user then renames that to make room. */
+  async #createAgain(table: Table): Promise<void> {
+    if (this.#random.chance(0.5)) return;
+    const name = this.#names[table];
+    const [[, statement] = []] = await rowsOf(this.#db, `SHOW CREATE TABLE ${this.#twin}.${name}`);
+    const isRenamed = this.#random.chance(0.5);
+    const statements = [
+      'SET foreign_key_checks = OFF',
+      `${statement}`,
+      ...(isRenamed ? [`RENAME TABLE ${name} TO ${table}${this.#next()}_mine`] : []),
+    ];
+    this.log.push(`good, only live: ${statements.join('; ')}`);
+    await this.#runIn(this.live, [], statements);
+    await this.#db.query('SET foreign_key_checks = ON');
+    this.#lost.set(table, 'replaced');
+    if (isRenamed) this.#renamedAway.add(table);
+  }
+
+  async #useNewTable(table: Table): Promise<void> {
+    const id = this.#next();
+    const statement = this.#insert(table, id, 'NULL');
+    this.log.push(`good, only live: ${statement}`);
+    if (!this.#renamedAway.has(table) && (await this.#runIn(this.live, [], [statement])))
+      this.#toNewTables.push([table, id]);
+  }
+
+  async #migrate(table: Table): Promise<void> {
+    const [name, added] = [this.#names[table], `m${this.#next()}`];
+    // An undo refuses a dropped column whose table has had a rename since.
+    const renames = this.#withoutExtra.has(table)
+      ? undefined
+      : this.#random.pick(['table', 'column', '', '', '', '']);
+    const statements =
+      {
+        table: [`RENAME TABLE \`${name}\` TO \`${added}\``],
+        column: [`ALTER TABLE \`${name}\` RENAME COLUMN \`${this.#codes[table]}\` TO \`${added}\``],
+      }[`${renames}`] ?? migrationOf(this.#random, name, added);
+    this.log.push(`good: ${statements.join('; ')}`);
+    // An ALTER TABLE that copies the table would stumble over the old orphans.
+    for (const database of [this.live, this.#twin])
+      await this.#runIn(database, ['SET foreign_key_checks = OFF'], statements);
+    await this.#db.query('SET foreign_key_checks = ON');
+    if (renames === 'table') this.#names[table] = added;
+    if (renames === 'column') this.#codes[table] = added;
+  }
+
+  async #goodWrite(table: Table): Promise<void> {
+    const name = this.#names[table];
+    const statement = this.#random.pick([
+      () => `UPDATE ${name} SET amount = ${this.#next()} WHERE id = ${this.#id()}`,
+      () => `UPDATE ${name} SET ref = ${this.#id()} WHERE id = ${this.#id()}`,
+      () => `DELETE FROM ${name} WHERE id = ${this.#id()}`,
+      () => this.#insert(table, this.#next()),
+    ])();
+    await this.#db.query('BEGIN');
+    const deltas: string[][] = [];
+    for (const database of [this.live, this.#twin]) {
+      const before = await this.#cells(database);
+      await this.#runIn(database, [], [statement]);
+      const isShared = (change: string) =>
+        !this.#withoutExtra.has(change.split(' ')[0] as Table) || !change.includes(' extra=');
+      deltas.push(
+        deltaOf(before, await this.#cells(database))
+          .filter(isShared)
+          .sort(),
+      );
+    }
+    const [live = [], twin = []] = deltas;
+    // No undo can tell a write of the mistake's own value from the mistake.
+    const isKnowable =
+      `${live}` === `${twin}` &&
+      !live.some((change) => this.#mistaken.has(change) && !change.endsWith('=undefined'));
+    await this.#db.query(isKnowable ? 'COMMIT' : 'ROLLBACK');
+    if (!isKnowable) return;
+    this.log.push(`good: ${statement}`);
+    for (const change of live) this.#written.add(change.split(' ').slice(0, 2).join(' '));
+  }
+
+  /** Leaves out the lost tables of the live database, unless the undo has run. */
+  async #cells(database: string, isUndone = false): Promise<Cells> {
+    const cells: Cells = new Map();
+    for (const table of TABLES) {
+      if (database === this.live && this.#lost.has(table) && !isUndone) continue;
+      const [rows] = await this.#db.query({
+        sql: `SELECT * FROM ${database}.${this.#names[table]}`,
+        typeCast: (field) => field.string('utf8'),
+      });
+      for (const row of rows as Record<string, string | null>[])
+        for (const [column, value] of Object.entries(row))
+          cells.set(`${table} ${row.id} ${column}`, `${value}`);
+    }
+    return cells;
+  }
+
+  cells(): Promise<Cells> {
+    return this.#cells(this.live, true);
+  }
+
+  async equalsTwin(): Promise<boolean> {
+    return deltaOf(await this.#cells(this.#twin), await this.cells()).length === 0;
+  }
+
+  async violations(conflicts: readonly ConflictRow[], { keptAside = [] }: UndoResult): Promise<string[]> {
+    const tableOf = (name: string) => TABLES.find((table) => this.#names[table] === name);
+    const falseConflicts = conflicts.filter(
+      ({ database, table, key, conflict }) =>
+        database === this.live &&
+        !(['changed', 'deleted'].includes(conflict) && this.#written.has(`${tableOf(table)} ${key.id}`)),
+    );
+    const twin = await this.#cells(this.#twin);
+    const [own, expected] = [
+      await definitionsOf(this.#db, this.live),
+      await definitionsOf(this.#db, this.#twin),
+    ];
+    const lost: string[] = [];
+    for (const [table, id] of this.#toNewTables) {
+      const kept = keptAside.find(
+        ({ database, name }) => database === this.live && name === this.#names[table],
+      );
+      const found =
+        kept?.lastWrite &&
+        (await rowsOf(this.#db, `SELECT 1 FROM ${this.live}.${kept.keptAs} WHERE id = ${id}`));
+      if (!found || found.length === 0)
+        lost.push(`the later write of ${table} ${id} is not kept aside, or not announced`);
+    }
+    return [
+      ...falseConflicts.map(
+        ({ table, key, conflict }) => `${table} ${key.id} has the false conflict ${conflict}`,
+      ),
+      ...deltaOf(twin, await this.cells()).map(
+        (change) => `${change}, but the twin has ${twin.get(change.replace(/=.*/s, ''))}`,
+      ),
+      ...own
+        .filter((line) => !expected.includes(line))
+        .map((line) => `the twin lacks the definition ${line}`),
+      ...expected
+        .filter((line) => !own.includes(line))
+        .map((line) => `the undo has left out the definition ${line}`),
+      ...lost,
+    ];
+  }
+
+  async drop(): Promise<void> {
+    for (const database of [this.live, this.#twin]) await this.#db.query(`DROP DATABASE ${database}`);
+  }
+}
