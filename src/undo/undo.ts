@@ -134,14 +134,14 @@ export class Undo {
       throw new Permanent(
         'a table has been renamed, or a foreign key has changed, since the plan was made. Run the same command again',
       );
-    await this.#aside.freeNames(primary);
+    await this.#aside.releaseConstraints(primary);
     await this.#definitions.run(primary);
     try {
       await this.#applyRows(answer);
     } finally {
       await this.#writeConflicts();
     }
-    await this.#aside.cutTies(primary);
+    await this.#aside.dropTriggers(primary);
     await this.#definitions.run(primary, 'triggers');
     await this.#aside.returnChildren(primary);
     await this.#definitions.run(primary, 'rename');

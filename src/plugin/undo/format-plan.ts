@@ -59,7 +59,7 @@ const asideOf = ({ keptAside = [] }: UndoResult, heading: string): string[][] =>
   listed(heading, keptAside.map(describeKept)),
   keptAside.some(({ kind }) => kind === 'table')
     ? [
-        'Such a table keeps all its rows. From the start of the undo, its constraints have other names and its checks are not enforced. At the end, it loses its triggers and its foreign keys to the live tables.',
+        'Such a table keeps all its rows. From the start of the undo, it has no foreign keys to the live tables, its other constraints have new names, and its checks are not enforced. At the end, it loses its triggers.',
       ]
     : [],
 ];

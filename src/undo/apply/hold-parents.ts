@@ -6,7 +6,7 @@
  */
 import { isMissing } from '../../mysql/accounts/tenant-owners-table.ts';
 import { quoteTable } from '../../mysql/sql/catalog.ts';
-import { areSame, listOf, matches } from '../base/column-sql.ts';
+import { all, areSame, listOf, matches } from '../base/column-sql.ts';
 import type { OwnGtids } from '../base/own-gtids.ts';
 import type { Primary } from '../base/primary.ts';
 import { commitNothing, type UndoSession } from '../base/session.ts';
@@ -21,8 +21,8 @@ import { restricts } from './send-rows.ts';
 
 /**
  * Selects the values of the foreign key `key` in the rows that the undo changes or removes. It leaves out the
- * parents that are in `parents.live` with a ROW up to `lastExclusive`, because the undo's own transaction has
- * exclusive locks on those.
+ * parents on which the undo's own transaction has exclusive locks. Those are the rows of `parents` with a ROW
+ * up to `lastExclusive`, which includes the negative ones that it has inserted.
  */
 export function formerParents(
   table: WorkingTables,
@@ -31,13 +31,16 @@ export function formerParents(
   lastExclusive = 0,
 ): Values {
   const columns = columnsNamed(table.shape, key.columns);
-  const isOwn =
-    parents &&
-    `SELECT 1 FROM ${parents.live} AS parent WHERE ${matches('parent', named(key.parentColumns), 'live', columns)} AND parent.${ROW} <= ${lastExclusive}`;
+  const isParent = matches('parent', named(key.parentColumns), 'live', columns);
+  const isNotOwn = (parents ? [parents.live, parents.merged] : []).map(
+    (rows) =>
+      `NOT EXISTS (SELECT 1 FROM ${rows} AS parent WHERE ${isParent} AND parent.${ROW} <= ${lastExclusive})`,
+  );
   const select = sql`
     SELECT DISTINCT ${listOf('live', columns)} FROM ${table.live} AS live
       LEFT JOIN ${table.merged} AS merged ON merged.${ROW} = live.${ROW}
-    WHERE (merged.${ROW} IS NULL OR NOT ${areSame('live', 'merged', plainColumns(table.shape))})${isOwn ? ` AND NOT EXISTS (${isOwn})` : ''}`;
+    WHERE (merged.${ROW} IS NULL OR NOT ${areSame('live', 'merged', plainColumns(table.shape))})
+      AND ${all(isNotOwn)}`;
   return { columns, select };
 }
 

@@ -22,7 +22,7 @@ test('a table that is kept aside loses its keys to live tables and its triggers,
     { schema: 'shop', name: 'audit', statement: 'CREATE TRIGGER audit' } as StoredObject,
   ]);
   assertSql(
-    tables.cutTies(),
+    [...tables.releaseConstraints(), ...tables.dropTriggers()],
     `ALTER TABLE shop.orders DROP FOREIGN KEY orders_user, ALGORITHM = INPLACE, LOCK = NONE;
     DROP TRIGGER IF EXISTS shop.audit`,
   );

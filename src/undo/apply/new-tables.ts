@@ -94,35 +94,35 @@ export class NewTables {
     ];
   }
 
-  /** Frees the names of the old tables' constraints. */
-  renameConstraints(): Bytes[] {
-    return this.tables.flatMap((one) => {
-      const taken = constraintsOf(one.shape).filter((constraint) => this.#mustRename(one, constraint));
-      const pairs = taken.map((old) => [old, { ...old, name: freeName(this.#at.prefix, old.name) }] as const);
-      return taken.length > 0 ? replaceConstraints(one.shape, pairs) : [];
-    });
-  }
-
   /**
-   * A moved table must not act on the live ones. Its trigger would write to them, and its foreign key would
-   * restrict them or let them cascade into the kept rows.
+   * Frees the names of the old tables' constraints. It also drops the foreign keys from moved tables to live
+   * ones, which would restrict those, or let them cascade into the kept rows.
    */
-  cutTies(): Bytes[] {
+  releaseConstraints(): Bytes[] {
     const isMoved = (table: TableName): boolean =>
       this.tables.some((one) => one.moves && isSameTable(one.table, table));
     return this.tables.flatMap((one) => {
       const { shape, moves } = one;
-      const crossing = constraintsOf(shape).filter(
+      const all = constraintsOf(shape);
+      const crossing = all.filter(
         ({ isForeignKey, body }) => moves && isForeignKey && !isMoved(parentIn(body, shape.schema)),
       );
+      const pairs = all
+        .filter((constraint) => !crossing.includes(constraint) && this.#mustRename(one, constraint))
+        .map((old) => [old, { ...old, name: freeName(this.#at.prefix, old.name) }] as const);
       const dropKeys = `ALTER TABLE ${bytesOf(quoteTable(shape))} ${crossing.map(dropClauseOf).join(', ')}, ALGORITHM = INPLACE, LOCK = NONE`;
       return [
         ...(crossing.length > 0 ? [dropKeys] : []),
-        ...this.#triggersToDrop(one).map((trigger) =>
-          bytesOf(`DROP TRIGGER IF EXISTS ${quoteTable(trigger)}`),
-        ),
+        ...(pairs.length > 0 ? [replaceConstraints(shape, pairs)] : []),
       ];
     });
+  }
+
+  /** Drops the triggers whose names an old table needs, and those of moved tables, which write to live ones. */
+  dropTriggers(): Bytes[] {
+    return this.tables
+      .flatMap((one) => this.#triggersToDrop(one))
+      .map((trigger) => bytesOf(`DROP TRIGGER IF EXISTS ${quoteTable(trigger)}`));
   }
 
   /**

@@ -20,6 +20,7 @@ import {
   findGainedValues,
   findInexactInsert,
   findListed,
+  findOrphan,
   forgetListed,
   listChanged,
   listChildless,
@@ -163,7 +164,11 @@ class Sender {
       const own = tableNamed([...pending], parent);
       // While the parent is filled under another name, its own name stands for no table or for a wrong one.
       const isAway = this.#journal.tables.some((one) => isSameTable(one.shape, parent) && !isInPlace(one));
-      if (isAway || (own && (await db.number(findGainedValues(own, parentColumns)))))
+      const doubts = [
+        findOrphan(this.table, { columns }),
+        ...(own ? [findGainedValues(own, parentColumns)] : []),
+      ];
+      if (isAway || (await db.number(`SELECT ${doubts.map((query) => `EXISTS (${query})`).join(' OR ')}`)))
         unready.push(...columns);
     }
     const unsafe = this.#placesOf([...referenced, ...unready]);

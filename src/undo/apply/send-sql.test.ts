@@ -40,6 +40,8 @@ test('the former parents of changed rows are locked, except those that the undo 
     `
     SELECT DISTINCT live.user FROM live_orders AS live
       LEFT JOIN merged_orders AS merged ON merged._undo_row = live._undo_row
-    WHERE (merged._undo_row IS NULL OR NOT ((live.id <=> merged.id) AND (live.user <=> merged.user))) AND NOT EXISTS (SELECT 1 FROM live_users AS parent WHERE (parent.id = live.user) AND parent._undo_row <= 5)`,
+    WHERE (merged._undo_row IS NULL OR NOT ((live.id <=> merged.id) AND (live.user <=> merged.user)))
+      AND (NOT EXISTS (SELECT 1 FROM live_users AS parent WHERE (parent.id = live.user) AND parent._undo_row <= 5)
+      AND NOT EXISTS (SELECT 1 FROM merged_users AS parent WHERE (parent.id = live.user) AND parent._undo_row <= 5))`,
   );
 });

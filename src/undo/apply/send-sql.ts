@@ -13,8 +13,9 @@ import {
   namesOf,
   plainColumns,
 } from '../base/table-shape.ts';
-import { ROW } from '../base/workspace.ts';
+import { ID, ROW } from '../base/workspace.ts';
 import { INEXACT, tableNamed, type WorkingTables } from '../merge/working-tables.ts';
+import { ORPHANS, orphanKey } from '../record/recording.ts';
 
 export const CREATE_DIFFERENT = `CREATE TEMPORARY TABLE different (place BIGINT AUTO_INCREMENT PRIMARY KEY, ${ROW} BIGINT, is_deleted BOOL, is_inserted BOOL)`;
 const INSERT = `INSERT INTO different (${ROW}, is_deleted, is_inserted)`;
@@ -78,6 +79,11 @@ export function findGainedValues({ shape, live, merged }: WorkingTables, names: 
     SELECT 1 FROM ${merged} AS merged LEFT JOIN ${live} AS live ON live.${ROW} = merged.${ROW}
     WHERE live.${ROW} IS NULL OR NOT ${areSame('live', 'merged', fixed)} LIMIT 1`;
 }
+
+/** Selects 1 if a row of the table was an orphan before its step. It may get that reference again. */
+export const findOrphan = ({ number }: WorkingTables, key: Pick<ForeignKey, 'columns'>): string => sql`
+  SELECT 1 FROM ${ORPHANS} STRAIGHT_JOIN changes ON changes.${ID} = ${ORPHANS}.${ID}
+  WHERE ${ORPHANS}.columns = ${orphanKey(key)} AND changes.tbl = ${number} LIMIT 1`;
 
 /** The listed rows from the place `first` to `last` that need one kind of event. */
 export interface Batch {

@@ -114,7 +114,9 @@ export class SetAside {
     const earlier = this.#keptTables.filter(
       ({ table, moves }) => !moves && !found.some((one) => isSameTable(one.table, table)),
     );
-    this.#keptTables = [...found, ...earlier].sort((a, b) => (quoteTable(a.table) < quoteTable(b.table) ? -1 : 1));
+    this.#keptTables = [...found, ...earlier].sort((a, b) =>
+      quoteTable(a.table) < quoteTable(b.table) ? -1 : 1,
+    );
     this.#definitions.asideRenames = this.#new.tables
       .filter(({ moves }) => moves)
       .map(({ table }) => `${quoteTable(table)} TO ${quoteTable(this.#asideOf(table))}`);
@@ -122,13 +124,13 @@ export class SetAside {
   }
 
   /** Call this before the old tables are created. */
-  freeNames(primary: Primary): Promise<void> {
-    return this.#run(primary, async () => this.#new.renameConstraints().map(executing));
+  releaseConstraints(primary: Primary): Promise<void> {
+    return this.#run(primary, async () => this.#new.releaseConstraints().map(executing));
   }
 
   /** Call this when the old tables are full, and before they get their triggers. */
-  cutTies(primary: Primary): Promise<void> {
-    return this.#run(primary, async () => this.#new.cutTies().map(executing));
+  dropTriggers(primary: Primary): Promise<void> {
+    return this.#run(primary, async () => this.#new.dropTriggers().map(executing));
   }
 
   /**

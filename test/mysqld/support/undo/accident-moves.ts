@@ -14,10 +14,10 @@ export const PARENTS: Readonly<Record<Table, Table>> = {
  * Returns the statements that create the tables. Half of the schemas name their constraints, as frameworks
  * do.
  */
-export function schemaOf(random: Random): string[] {
+export function schemaOf(random: Random, mayCascade: boolean): string[] {
   const isNamed = random.chance(0.5);
   const constraint = (name: string) => (isNamed ? `CONSTRAINT ${name}` : '');
-  const action = () => random.pick(['', '', '', 'ON DELETE CASCADE', 'ON DELETE SET NULL']);
+  const action = () => (mayCascade ? random.pick(['', '', 'ON DELETE CASCADE', 'ON DELETE SET NULL']) : '');
   return TABLES.map(
     (
       table,

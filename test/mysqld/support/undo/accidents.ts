@@ -32,6 +32,8 @@ export class Accidents implements History {
   readonly #random: Random;
   /** False for a history whose mistakes are only row changes, and that has no migration. */
   readonly #hasDdl: boolean;
+  /** True if it has neither cascades nor old orphans either, so that the log often describes it in full. */
+  readonly #isPlain: boolean;
   /** The present names of the tables, and of their columns `code`. */
   readonly #names: Record<Table, string> = { authors: 'authors', books: 'books', loans: 'loans' };
   readonly #codes: Record<Table, string> = { authors: 'code', books: 'code', loans: 'code' };
@@ -49,7 +51,8 @@ export class Accidents implements History {
 
   constructor(db: Connection, name: string, random: Random) {
     [this.live, this.#twin, this.#db, this.#random] = [`live${name}`, `twin${name}`, db, random];
-    this.#hasDdl = random.chance(0.65);
+    this.#hasDdl = random.chance(0.6);
+    this.#isPlain = !this.#hasDdl && random.chance(0.75);
   }
 
   #next = (): number => ++this.#serial;
@@ -63,11 +66,15 @@ export class Accidents implements History {
 
   async create(): Promise<void> {
     const statements = [
-      ...schemaOf(this.#random),
+      ...schemaOf(this.#random, !this.#isPlain),
       'SET foreign_key_checks = OFF',
       ...TABLES.flatMap((table) =>
         IDS.map((id) =>
-          this.#insert(table, id, this.#random.pick([this.#id(), this.#id(), this.#id(), 'NULL', 900])),
+          this.#insert(
+            table,
+            id,
+            this.#random.pick([this.#id(), this.#id(), this.#id(), 'NULL', this.#isPlain ? 1 : 900]),
+          ),
         ),
       ),
       'SET foreign_key_checks = ON',
