@@ -1,8 +1,9 @@
 /** Scans parts of the binary log, newest part first, and keeps the matching transactions up to the limit. */
 import { GtidSetBuilder } from '../../mysql/binlog/gtid-set-builder.ts';
 import { summarizeTransactions, type TransactionSummary } from '../../mysql/binlog/summarize-transactions.ts';
-import { contains, type GtidSet, has, isEmpty } from '../../mysql/gtid.ts';
+import { contains, type GtidSet, has, isEmpty, union } from '../../mysql/gtid.ts';
 import type { RowCounter } from './count-rows.ts';
+import { ByOrigin, identityOf, type SessionFinder } from './find-sessions.ts';
 import type { LogPart } from './log-part.ts';
 import { matches, type Query } from './query.ts';
 
@@ -12,23 +13,21 @@ export interface Finding extends TransactionSummary {
   readonly isAbandoned: boolean;
 }
 
-/** Identifies a transaction across timelines and chains, in which its GTID alone may be reused. */
-const identityOf = ({ source, number, committedAt }: TransactionSummary): string =>
-  `${source}:${number} ${committedAt}`;
-
 /** The size up to which a part is kept in memory, so that a further pass need not download it again. */
 const MAX_CACHED_BYTES = 4 * 2 ** 20;
 
 export class Findings {
   readonly #query: Query;
   readonly #rows: RowCounter;
+  readonly #sessions: SessionFinder;
   readonly #found = new Map<string, Finding>();
   /** The number of bytes that were scanned. */
   bytes = 0;
 
-  constructor(query: Query, rows: RowCounter) {
+  constructor(query: Query, rows: RowCounter, sessions: SessionFinder) {
     this.#query = query;
     this.#rows = rows;
+    this.#sessions = sessions;
   }
 
   get count(): number {
@@ -45,30 +44,44 @@ export class Findings {
    * keeps nothing if the part is damaged or incomplete, which may show only at its end.
    */
   async scan(part: LogPart, wanted: GtidSet, present?: GtidSet): Promise<number | undefined> {
-    const { limit, gtids, columns, onRead } = this.#query;
+    const { limit, gtids, columns, sessions, onRead } = this.#query;
     const room = limit - this.count;
     const read = this.#readerOf(part);
     const isFound = (one: TransactionSummary): boolean =>
       (gtids ? has(gtids, one.source, one.number) : matches(this.#query, one)) &&
       !(present && this.#found.has(identityOf(one)));
     const matching = new GtidSetBuilder();
+    const unknown = new ByOrigin();
     let newest = await this.#newest(read, wanted, room, (one) => {
       if (!present) onRead?.(one, part);
       if (!present) this.#rows.see(one);
       if (!isFound(one)) return false;
-      if (columns?.length) matching.add(one.source, one.number);
+      if (sessions?.length && one.session === undefined) unknown.add(one);
+      else if (columns?.length || sessions?.length) matching.add(one.source, one.number);
       return true;
     });
-    // Rows are decoded in passes of their own, because most searches need that for only a few transactions.
-    if (columns?.length && newest.length > 0) {
-      const changing = await this.#rows.findChangesOfColumns(read, matching.set);
-      newest = isEmpty(changing) ? [] : await this.#newest(read, changing, room, () => true);
+    if (newest.length > 0 && (columns?.length || unknown.count > 0)) {
+      const passing = await this.#narrow(read, matching.set, unknown);
+      newest = isEmpty(passing) ? [] : await this.#newest(read, passing, room, () => true);
     }
-    for (const one of (gtids ? newest : await this.#rows.withCounts(read, newest)).toReversed()) {
+    if (!gtids) newest = await this.#sessions.withSessions(await this.#rows.withCounts(read, newest));
+    for (const one of newest.toReversed()) {
       const isAbandoned = present !== undefined && !has(present, one.source, one.number);
       this.#found.set(identityOf(one), { ...one, isOfOlderChain: present !== undefined, isAbandoned });
     }
     return newest.at(-room)?.committedAt;
+  }
+
+  /**
+   * Applies the filters by session and by column. They need passes of their own, in which another member's
+   * log is read or rows are decoded, and most searches need that for only a few transactions.
+   */
+  async #narrow(read: LogPart['read'], matching: GtidSet, unknown: ByOrigin): Promise<GtidSet> {
+    const { columns, sessions = [] } = this.#query;
+    const ofSessions = union(matching, await this.#sessions.findOf(sessions, unknown));
+    return columns?.length && !isEmpty(ofSessions)
+      ? this.#rows.findChangesOfColumns(read, ofSessions)
+      : ofSessions;
   }
 
   /** Returns, in log order, the last `room` transactions of the period that are `wanted` and pass a test. */

@@ -14,6 +14,7 @@ import type { LogPart } from './log-part.ts';
 
 export interface MemberLog {
   readonly name: string;
+  readonly serverId: number;
   readonly executed: GtidSet;
   /** The executed transactions that the log lacks, because they were purged or came with a clone. */
   readonly purged: GtidSet;
@@ -39,7 +40,9 @@ export async function openMemberLog(target: Target, now: number, signal: AbortSi
       server.rows(sql),
     );
   // Read the GTIDs first, so that the listed sizes include all of those transactions.
-  const [sets] = await rows('SELECT @@global.gtid_executed AS executed, @@global.gtid_purged AS purged');
+  const [sets] = await rows(
+    'SELECT @@global.gtid_executed AS executed, @@global.gtid_purged AS purged, @@server_id AS id',
+  );
   const listed = await rows('SHOW BINARY LOGS');
   const executed = parseGtidSet(sets?.executed ?? '');
   const purged = parseGtidSet(sets?.purged ?? '');
@@ -66,7 +69,7 @@ export async function openMemberLog(target: Target, now: number, signal: AbortSi
       last = start.begun;
     }
   }
-  return { name: target.name, executed, purged, files, rows };
+  return { name: target.name, serverId: Number(sets?.id), executed, purged, files, rows };
 }
 
 /** Reads only the first chunk of a dump, whose format description event tells when the file was created. */

@@ -100,11 +100,12 @@ function assertQuery(query: unknown): asserts query is HistoryQuery {
 
 /**
  * True if a transaction passes all filters but the period and the columns. In doubt it passes, as it may be
- * the mistake.
+ * the mistake. If its session is not known yet, the caller must check that.
  */
 export function matches(query: Query, { bytes, changes, session }: Summary): boolean {
   const { minBytes = 0, sessions, columns, cascading } = query;
-  if (bytes < minBytes || (sessions?.length && !sessions.some((one) => one === session))) return false;
+  if (bytes < minBytes || (session !== undefined && sessions?.length && !sessions.includes(session)))
+    return false;
   if (columns?.length) return changes.some((change) => change.kind === 'update' && isSelected(query, change));
   return changes.some((change) => isSelected(query, change) || cascading?.has(rowChangeKey(change)));
 }

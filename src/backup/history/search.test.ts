@@ -55,7 +55,14 @@ async function withMember(
   };
   const file = { source: 'db-0', before: purged, added, first: begun, begun, last: now, read };
   const logs = [
-    { name: 'db-0', executed: upTo(last), purged, rows: async () => [], files: () => Readable.from([file]) },
+    {
+      name: 'db-0',
+      serverId: 1,
+      executed: upTo(last),
+      purged,
+      rows: async () => [],
+      files: () => Readable.from([file]),
+    },
   ];
   const members = { logs, known: upTo(known), isCurrent: true, isForked: false };
   const bucket = await surveyBucket(store.job, note);

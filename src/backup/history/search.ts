@@ -13,6 +13,7 @@ import { ColumnNames } from './column-names.ts';
 import { RowCounter } from './count-rows.ts';
 import { Coverage } from './coverage.ts';
 import type { MemberLogs } from './find-members.ts';
+import { SessionFinder } from './find-sessions.ts';
 import { type Finding, Findings } from './findings.ts';
 import { CLOCK_SKEW_MICROS, type LogPart } from './log-part.ts';
 import { isPurge, type MemberLog } from './member-files.ts';
@@ -71,6 +72,7 @@ export class Search {
     this.#findings = new Findings(
       query,
       new RowCounter(query, new ColumnNames(members?.logs ?? [], query.until === OPEN, note), note),
+      new SessionFinder(members?.logs ?? [], note),
     );
     const archived = microsOf(bucket?.newest.last ?? '') ?? -OPEN;
     this.#coverage = new Coverage(

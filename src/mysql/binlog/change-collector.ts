@@ -44,7 +44,7 @@ interface MappedTable {
 export interface Collected {
   /** Empty for a view change or an empty transaction. See docs/reference/history-changes.md. */
   readonly changes: readonly Change[];
-  /** The ID of the connection that has written the transaction. */
+  /** The ID of the connection that has written the transaction to this log. */
   readonly session: number | undefined;
   /** The query event of an ALTER TABLE. It holds statement text, so no output may include it. */
   readonly alterEvent: Buffer | undefined;

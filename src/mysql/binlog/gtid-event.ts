@@ -31,6 +31,14 @@ export const mayHaveStatement = (event: Buffer): boolean => (fieldsOf(event).fla
  */
 export const transactionLengthIn = (event: Buffer): number => fieldsOf(event).length;
 
+/** Returns the microseconds from the original commit of a transaction to its commit in this log. */
+export function commitDelayIn(event: Buffer): number {
+  if (typeOf(event) === BOUNDARY_EVENTS.taggedTransaction) return tagged(event).delay;
+  if (!hasTime(event) || !hasOriginal(event)) return 0;
+  const own = event.readUInt32LE(TIME_AT) + (event.readUIntLE(TIME_AT + 4, 3) & 0x7f_ffff) * 2 ** 32;
+  return own - timeIn(event);
+}
+
 /**
  * Returns a copy of a GTID event whose `last_committed` is 0, with its old checksum. An applier starts such a
  * transaction only when all earlier ones have committed.
@@ -115,7 +123,7 @@ const uuidFrom = (hex: string): string =>
  * Parses a tagged GTID event, which is a sequence of numbered fields with variable-length integers. Source:
  * MySQL's libs/mysql/serialization and `Gtid_event::define_fields`. `clearsParent` changes the event.
  */
-function tagged(event: Buffer, clearsParent = false): Fields {
+function tagged(event: Buffer, clearsParent = false): Fields & { readonly delay: number } {
   const message = new Message(event, HEADER);
   // Skip the header: the encoding version, the length, and the id of the last mandatory field.
   for (let head = 0; head < 3; head += 1) message.integer();
@@ -134,7 +142,8 @@ function tagged(event: Buffer, clearsParent = false): Fields {
     else if (field === FIELD.originalTime) original = message.integer();
     else message.integer(clearsParent && field === FIELD.parent);
   }
-  return { source, number, committedAt: original || time, flags, length: message.integer() };
+  const committedAt = original || time;
+  return { source, number, committedAt, delay: time - committedAt, flags, length: message.integer() };
 }
 
 const FIELD = {

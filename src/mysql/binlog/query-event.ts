@@ -111,7 +111,7 @@ export function rawStatementIn(event: Buffer): RawStatement {
   };
 }
 
-/** Returns the CONNECTION_ID() that the writing session had on the server where the statement first ran. */
+/** Returns the CONNECTION_ID() of the thread that has logged the event, which on a replica is an applier. */
 export const sessionIn = (event: Buffer): number => event.readUInt32LE(THREAD_ID_AT);
 
 /** What CURRENT_TIMESTAMP meant in a statement. */

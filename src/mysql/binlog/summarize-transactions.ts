@@ -1,8 +1,8 @@
 /** Summarizes what each transaction of a binlog file has changed, as the file streams. */
 import { ChangeCollector, type Collected } from './change-collector.ts';
-import { BOUNDARY_EVENTS, isTransaction, LENGTH_AT, MAGIC, typeOf } from './event-format.ts';
+import { BOUNDARY_EVENTS, isTransaction, LENGTH_AT, MAGIC, SERVER_ID_AT, typeOf } from './event-format.ts';
 import { CHECKSUM_BYTES, damaged, type EventReader, EventSplitter } from './event-splitter.ts';
-import { type Transaction, transactionIn, transactionLengthIn } from './gtid-event.ts';
+import { commitDelayIn, type Transaction, transactionIn, transactionLengthIn } from './gtid-event.ts';
 import { PAYLOAD_EVENT, PayloadExpander } from './payload-event.ts';
 
 export type TransactionSummary = Transaction & {
@@ -43,6 +43,11 @@ const ANONYMOUS_TRANSACTION = 34;
 const BOUNDARY_TYPES: ReadonlySet<number> = new Set(Object.values(BOUNDARY_EVENTS));
 /** Enough bytes for a whole GTID or format description event. */
 const BOUNDARY_BYTES = 1024;
+/**
+ * The microseconds within which a primary logs its own transaction. A former primary that recovers its own
+ * transactions from another member logs them later, and with the session of its applier.
+ */
+const MAX_OWN_DELAY = 5_000_000;
 
 class TransactionReader implements EventReader {
   readonly #onTransaction: (one: TransactionSummary) => void;
@@ -50,6 +55,10 @@ class TransactionReader implements EventReader {
   readonly #changes = new ChangeCollector();
   readonly #payload = new PayloadExpander(this.#changes);
   #hasChecksums = true;
+  /** The server that has written the file. */
+  #serverId: number | undefined;
+  /** True if a client of that server has written the current transaction, and not an applier. */
+  #isOwn = false;
   #isInPayload = false;
   #current: Transaction | undefined;
   #isSkipping = false;
@@ -80,8 +89,7 @@ class TransactionReader implements EventReader {
   onEvent(head: Buffer, isWhole: boolean): void {
     const type = typeOf(head);
     if (isTransaction(head)) this.#beginTransaction(head);
-    // A format description always ends with the checksum algorithm (0 for none) and room for a checksum.
-    else if (type === BOUNDARY_EVENTS.format) this.#hasChecksums = head.at(-CHECKSUM_BYTES - 1) !== 0;
+    else if (type === BOUNDARY_EVENTS.format) this.#beginFile(head);
     else if (type === PAYLOAD_EVENT) this.#payload.begin(head);
     else this.#changes.onEvent(head, isWhole);
     this.#isInPayload = type === PAYLOAD_EVENT;
@@ -91,12 +99,19 @@ class TransactionReader implements EventReader {
     if (this.#isInPayload) this.#payload.write(piece);
   }
 
+  #beginFile(format: Buffer): void {
+    // A format description always ends with the checksum algorithm (0 for none) and room for a checksum.
+    this.#hasChecksums = format.at(-CHECKSUM_BYTES - 1) !== 0;
+    this.#serverId = format.readUInt32LE(SERVER_ID_AT);
+  }
+
   #beginTransaction(event: Buffer): void {
     this.endTransaction();
     this.#current = transactionIn(event);
     this.#announcedBytes = transactionLengthIn(event);
     this.#bytes = event.readUInt32LE(LENGTH_AT);
     this.#isSkipping = !this.#isWanted(this.#current);
+    this.#isOwn = this.#current.origin === this.#serverId && commitDelayIn(event) < MAX_OWN_DELAY;
   }
 
   endTransaction(): void {
@@ -116,7 +131,7 @@ class TransactionReader implements EventReader {
       origin,
       bytes: this.#bytes,
       changes,
-      session,
+      session: this.#isOwn ? session : undefined,
       alterEvent,
     });
   }

@@ -33,6 +33,9 @@ export function listGtidSets({ transactions, isTruncated }: History): string[] {
     ...(migrating.length > 0
       ? ['A pooler or a restart can give other clients the same session, so check its transactions first.']
       : []),
+    ...(migrating.length > 0 && bySession.has(undefined)
+      ? ['The transactions without a session are in none of those sets, but may belong to one.']
+      : []),
     ...(isTruncated
       ? ['The mistake may have begun before the oldest of them. Raise --limit until you see its start.']
       : []),

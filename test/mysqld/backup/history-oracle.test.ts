@@ -144,6 +144,9 @@ describe('the history of a group', { skip: noMysqlbinlog || without('compressed 
         .reverse(),
     );
     assert.deepEqual(gaps, []);
+    // Only the killed primary knew the sessions of its transactions. The others have logged their appliers'.
+    assert.notEqual(transactions[0]?.session, undefined);
+    assert.equal(transactions.at(-1)?.session, undefined);
   });
 
   test('kubectl mysql history picks a bad migration out of good traffic by its session or its column, and names the columns as they were', async () => {
@@ -169,9 +172,9 @@ describe('the history of a group', { skip: noMysqlbinlog || without('compressed 
     const listed = async (query: Partial<HistoryQuery>) => {
       for (const pod of survivors) await caughtUp(pod, primary);
       const { transactions } = await search({ database: 'pick', kinds: ['update'], ...query });
-      return transactions.map(
-        ({ session, changes: [change] }) => `${session} ${change?.rows} ${change?.columns}`,
-      );
+      // The XA transactions of the other tests match every filter.
+      const own = transactions.filter(({ changes }) => changes[0]?.database === 'pick');
+      return own.map(({ session, changes: [change] }) => `${session} ${change?.rows} ${change?.columns}`);
     };
     const bad = [`${migration} 1 price`, `${migration} 2 price`];
     await run('ALTER TABLE pick.t ADD first INT FIRST');
