@@ -15,7 +15,12 @@ export const gtidSetOf = (transactions: readonly HistoryEntry[]): string =>
 export function listGtidSets({ transactions, isTruncated }: History): string[] {
   const usable = transactions.filter(({ isAmbiguous }) => !isAmbiguous);
   if (usable.length < 2) return [];
-  const bySession = Map.groupBy(usable, ({ session }) => session);
+  const bySession = new Map<number | undefined, HistoryEntry[]>();
+  for (const one of usable) {
+    const own = bySession.get(one.session) ?? [];
+    own.push(one);
+    bySession.set(one.session, own);
+  }
   const migrating = [...bySession].filter(
     ([session, own]) =>
       session !== undefined && bySession.size > 1 && own.some(({ changes }) => changes[0]?.kind === 'ddl'),

@@ -118,7 +118,9 @@ export class NewTables {
     });
   }
 
-  /** Drops the triggers whose names an old table needs, and those of moved tables, which write to live ones. */
+  /**
+   * Drops the triggers whose names an old table needs, and those of moved tables, which write to live ones.
+   */
   dropTriggers(): Bytes[] {
     return this.tables
       .flatMap((one) => this.#triggersToDrop(one))
