@@ -58,11 +58,10 @@ describe('kubectl mysql undo', { skip: requiresKubectl(), concurrency: 2 }, () =
       afterAnswer: [{ result }],
     });
     const run = at.undo(`${UUID}:10`, '--yes');
-    await until('it waits for the archive', () => at.requests.some((one) => one.includes('/cronjobs/')));
-    assert.deepEqual(
-      [at.requests.filter((one) => /^POST .*\/jobs/.test(one)).length > 0, at.jobs()],
-      [true, []],
+    await until('it has deleted its first Job, and waits for the archive', () =>
+      /^DELETE .*\/jobs[\s\S]*\/cronjobs\/[\s\S]*\/cronjobs\//m.test(at.requests.join('\n')),
     );
+    assert.deepEqual(at.jobs(), []);
     at.script.start = [];
     at.archiveUpTo(10);
     const lines = await eventually('the second Job has a pod', 60, async () => {
