@@ -1,6 +1,7 @@
 /** Gives the GTID sets of a listing, in the form that `kubectl mysql undo` takes. */
 import type { History, HistoryEntry } from '../../api/history.ts';
 import { formatGtidSet, parseGtidSet } from '../../mysql/gtid.ts';
+import { groupBy } from '../../util/group-by.ts';
 import { countWithNoun } from '../client/progress.ts';
 
 const MAX_SESSIONS = 5;
@@ -15,12 +16,7 @@ export const gtidSetOf = (transactions: readonly HistoryEntry[]): string =>
 export function listGtidSets({ transactions, isTruncated }: History): string[] {
   const usable = transactions.filter(({ isAmbiguous }) => !isAmbiguous);
   if (usable.length < 2) return [];
-  const bySession = new Map<number | undefined, HistoryEntry[]>();
-  for (const one of usable) {
-    const own = bySession.get(one.session) ?? [];
-    own.push(one);
-    bySession.set(one.session, own);
-  }
+  const bySession = groupBy(usable, ({ session }) => session);
   const migrating = [...bySession].filter(
     ([session, own]) =>
       session !== undefined && bySession.size > 1 && own.some(({ changes }) => changes[0]?.kind === 'ddl'),

@@ -20,7 +20,7 @@ import {
   type ShapedColumn,
   type TableShape,
 } from '../base/table-shape.ts';
-import { isSameColumn, type LoggedDdl, traceTable } from '../base/trace-table.ts';
+import { isSameName, type LoggedDdl, traceTable } from '../base/trace-table.ts';
 import type { Journal } from '../merge/changes.ts';
 import { rowCount } from '../merge/report-outcomes.ts';
 import { tableNamed } from '../merge/working-tables.ts';
@@ -121,7 +121,7 @@ async function adviseOnColumn(
   if (now.line === old.line) return {};
   // The old definition could change the values that have been written since.
   if (
-    traceTable(before, time, at.ddl).added.some(({ name }) => isSameColumn(name, old.name)) ||
+    traceTable(before, time, at.ddl).added.some(({ name }) => isSameName(name, old.name)) ||
     now.definition !== old.definition
   )
     return { note: `was added again, and keeps its new definition. It was ${textOf(old.line)}.` };

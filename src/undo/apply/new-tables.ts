@@ -20,6 +20,7 @@ import {
 } from '../base/constraint-text.ts';
 import { CannotUndo } from '../base/session.ts';
 import { columnsNamed, type ForeignKey, isSameTable, type TableShape } from '../base/table-shape.ts';
+import { isSameName } from '../base/trace-table.ts';
 import type { DroppedTable } from '../record/recording.ts';
 import type { Replacement } from './find-replacements.ts';
 
@@ -40,8 +41,6 @@ export interface Snapshot {
 /** Returns the name that a constraint has while its own name is needed elsewhere. */
 export const freeName = (prefix: string, name: string): string =>
   `${prefix}${hash('sha256', name.toLowerCase(), 'hex').slice(0, 16)}`;
-
-const isSameName = (one: string, other: string): boolean => one.toLowerCase() === other.toLowerCase();
 
 export class NewTables {
   /** The tables that are moved, and those that keep their names but are in the way of an old table. */

@@ -39,8 +39,8 @@ export interface Trace {
 const REPLACES_ROWS =
   /^(DROP|TRUNCATE) TABLE$|^DROP DATABASE$|^OTHER$|^(DROP|TRUNCATE|EXCHANGE) PARTITION$|^(IMPORT|DISCARD) /;
 
-export const isSameColumn = (one: string, other: string): boolean =>
-  one.toLowerCase() === other.toLowerCase();
+/** Compares the names of columns, constraints or triggers, ignoring their letter case. */
+export const isSameName = (one: string, other: string): boolean => one.toLowerCase() === other.toLowerCase();
 
 export const isAbout = (change: Change, table: TableName): boolean =>
   change.verb === 'DROP DATABASE' ? change.database === table.schema : isSameTable(tableOf(change), table);
@@ -128,7 +128,7 @@ function followColumn(
   let found = { name: column, isAltered: false };
   for (const { clauses, isMistake } of alters) {
     const { name } = found;
-    const clause = clauses.find((one) => one.action !== 'add' && isSameColumn(one.name, name));
+    const clause = clauses.find((one) => one.action !== 'add' && isSameName(one.name, name));
     // A column that a mistake has dropped comes back under this name, but without its constraints.
     if (clause?.action === 'drop') return isMistake ? { name, isAltered: true } : undefined;
     if (clause?.action === 'alter') found = { name: clause.newName, isAltered: true };

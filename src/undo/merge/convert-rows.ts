@@ -11,7 +11,7 @@ import {
   type ShapedColumn,
   type TableShape,
 } from '../base/table-shape.ts';
-import { isSameColumn, type Trace } from '../base/trace-table.ts';
+import { isSameName, type Trace } from '../base/trace-table.ts';
 import { ID, type Workspace } from '../base/workspace.ts';
 import type { RowCopies } from '../record/recording.ts';
 import { type AddedValue, findAddedValue } from './added-columns.ts';
@@ -99,7 +99,7 @@ export class RowConverter {
   }
 
   async #valueOf(column: ShapedColumn, trace: Trace): Promise<AddedValue> {
-    const added = trace.added.find(({ name }) => isSameColumn(name, column.name));
+    const added = trace.added.find(({ name }) => isSameName(name, column.name));
     if (!added) return { is: 'unknown' };
     const key = JSON.stringify(added);
     const value =

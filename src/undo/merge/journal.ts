@@ -1,6 +1,6 @@
 /** Lists the rows that the mistakes have changed, in the table `changes` of the workspace. */
 import { shownTable } from '../../mysql/sql/catalog.ts';
-import { any, isSame, loggedBytes } from '../base/column-sql.ts';
+import { any, loggedBytes } from '../base/column-sql.ts';
 import { CannotUndo, excludeAdvice } from '../base/session.ts';
 import { sql } from '../base/sql.ts';
 import {
@@ -14,6 +14,7 @@ import { ID, type Workspace } from '../base/workspace.ts';
 import type { Recording } from '../record/recording.ts';
 import { type ChangeKind, CREATE_CHANGES, type Journal, type TableStep } from './changes.ts';
 import { pairColumns, RowConverter } from './convert-rows.ts';
+import { wasChanged } from './revert-sql.ts';
 import {
   createWorkingTables,
   type RecordedStep,
@@ -82,8 +83,6 @@ async function listChanges(
     if (await db.change(insertChanges({ step, table, changed }, kind, range))) kinds.add(kind);
   return { step, table, columns, changed, ...added, kinds };
 }
-
-const wasChanged = (column: ShapedColumn): string => `NOT ${isSame('old', 'mistaken', column)}`;
 
 /** Selects for each column whether it differs in any of the rows whose IDs meet the condition `range`. */
 export const findChangedColumns = (

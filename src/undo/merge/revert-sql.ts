@@ -34,7 +34,8 @@ export function revertStep(step: TableStep, parts: PartRange, isLast: boolean): 
   return statements.flatMap(([isNeeded, statement]) => (isNeeded ? statement() : []));
 }
 
-const wasChanged = (column: ShapedColumn): string => `NOT ${isSame('old', 'mistaken', column)}`;
+/** Returns the condition that the step has changed a column: the rows `old` and `mistaken` differ in it. */
+export const wasChanged = (column: ShapedColumn): string => `NOT ${isSame('old', 'mistaken', column)}`;
 const isRevertible = (column: ShapedColumn): string =>
   all([wasChanged(column), holds('merged', 'mistaken', column)]);
 const isOldAgain = (column: ShapedColumn): string =>
