@@ -90,7 +90,7 @@ function volumeBytes(mysql: Mysql, work: JobWork): number {
   const restore = bytesOf(scratchSize(mysql));
   const data = mysql.status?.backup?.lastSuccessfulBackup?.dataBytes ?? restore / 2;
   const forRestore = restore + 2 * data;
-  // A quota that is made for a small Mysql may have no room for the usual volume.
+  // A small Mysql gets less than LOG_VOLUME_BYTES, because its namespace's storage quota may not allow that.
   const forLog = Math.max(2 * GIB, Math.min(LOG_VOLUME_BYTES, forRestore));
   return Math.ceil((work.job === 'restore' ? forRestore : (work.volumeBytes ?? forLog)) / GIB) * GIB;
 }

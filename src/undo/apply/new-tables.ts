@@ -58,7 +58,10 @@ export class NewTables {
     return this.tables.some((one) => isSameTable(one.table, table));
   }
 
-  /** Returns the old table to which a foreign key must refer, if it refers to a new one from outside them. */
+  /**
+   * Returns the dropped table to which a foreign key must refer after the undo. That applies only to a key
+   * whose parent has replaced the dropped table, and whose child is not itself one of the new tables.
+   */
   oldParentOf({ child, parent, columns }: ForeignKey): TableShape | undefined {
     const { replaces, moves } = this.#newParentOf({ child, parent }) ?? {};
     const didBefore = replaces?.childKeys.some(

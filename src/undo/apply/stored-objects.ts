@@ -26,7 +26,7 @@ export const accountOf = ({ definer }: StoredObject): string =>
     .map(quoteName)
     .join('@');
 
-/** Returns an object's CREATE statement, in which an event is disabled. */
+/** Returns the CREATE statement `text` with the status DISABLE if it creates an event, or else unchanged. */
 export const disabledText = ({ kind }: StoredObject, text: Bytes): Bytes =>
   kind === 'EVENT' ? text.replace(EVENT_STATUS, '$1DISABLE') : text;
 

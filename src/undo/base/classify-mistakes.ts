@@ -130,7 +130,7 @@ function rebuildKindOf(changes: readonly Change[], created: Set<string>): Rebuil
     created.add(quoteTable(tableOf(first)));
     return 'createTable';
   }
-  // An exchange moves rows between two tables, of which one may be old.
+  // EXCHANGE PARTITION is left out, because it can move rows out of a table that the mistakes did not create.
   if (verb === 'DROP TABLE' || first.alterations?.includes('EXCHANGE PARTITION')) return undefined;
   for (const change of changes) {
     if (!created.has(quoteTable(tableOf(change)))) return undefined;

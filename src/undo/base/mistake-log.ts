@@ -139,8 +139,8 @@ export class MistakeLog {
         .map((entry) => ({ ...entry, changes: this.#folded(entry.changes) }));
     // An ambiguous transaction is refused with a better reason than the gap that usually follows it.
     if (this.entries.some(({ isAmbiguous }) => isAmbiguous)) return;
-    // A gap without an end is ignored. It covers only the newest transactions, which a lagging member has not
-    // applied yet.
+    // A gap is a period of the binary log that the search could not read. Ignore one without an end time,
+    // because it covers only the newest transactions, which a lagging member has not applied yet.
     const gap = gaps.find(({ to }) => to !== undefined && to > this.#start);
     if (gap)
       throw new CannotUndo(

@@ -17,7 +17,10 @@ export interface Merged {
   readonly tables: readonly WorkingTables[];
   /** For each of them, the last ROW that was read with an exclusive lock, if the merge has locked rows. */
   readonly lastExclusiveRows: ReadonlyMap<WorkingTables, number>;
-  /** True if a row lacks its parent, and its conflict depends on whether it had one before its step. */
+  /**
+   * True if a row was blocked because its foreign key finds no parent. That conflict is false if the row was
+   * already an orphan before the mistake, which only a restore can show.
+   */
   readonly lacksParents: boolean;
 }
 

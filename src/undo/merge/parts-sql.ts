@@ -100,7 +100,10 @@ function valuesOnlyAt([table, moment, parts]: Side, steps: readonly TableStep[])
 
 const hasDepth = (chain: string): string => `EXISTS (SELECT 1 FROM depths WHERE depths.${ID} = ${chain})`;
 
-/** Gives this depth to the chains that wait for no chain without one. */
+/**
+ * Builds one round of a topological sort. It inserts into `depths` each chain of changes that is not there
+ * yet, if all chains that must be reverted before it already are.
+ */
 export const placeReadyChains = (depth: number): string => sql`
   INSERT INTO depths SELECT chains.${ID}, ${depth} FROM chains
   WHERE NOT ${hasDepth(`chains.${ID}`)}

@@ -128,7 +128,7 @@ export class LogRecorder {
     await workspace.db.execute(
       `CREATE TABLE ${model} (${passiveLines(shape).join(', ')}) COLLATE ${shape.collation}`,
     );
-    // In this table, generated columns are plain ones, and so keep the values that the log has.
+    // CREATE TABLE … SELECT turns generated columns into plain ones, so they keep the binary log's values.
     await workspace.db.run(
       `CREATE TABLE ${name} (${PLACE} BIGINT PRIMARY KEY) SELECT ${listOf('', shape.columns)}, 0 AS ${PLACE} FROM ${model}`,
     );

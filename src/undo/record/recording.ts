@@ -92,7 +92,7 @@ export class Recording {
   readonly databases: { readonly name: string; readonly statement: Bytes }[] = [];
   readonly tables: DroppedTable[] = [];
   readonly columns: DroppedColumn[] = [];
-  /** The tables that have lost columns, before and after that. */
+  /** For each mistaken DROP COLUMN, the table's definition before and after the statement. */
   readonly alterations: { readonly time: string; readonly before: TableShape; readonly after: TableShape }[] =
     [];
   /** The AUTO_INCREMENT counters of truncated tables, if they were above the rows' IDs. */
