@@ -19,7 +19,7 @@ import { findTargets, foreignKeysOf, type TargetContext } from './find-targets.t
 import { followParents } from './follow-parents.ts';
 import type { Journal, PartRange } from './merge/changes.ts';
 import { writeJournal } from './merge/journal.ts';
-import { merge } from './merge/merge.ts';
+import { type Merged, merge } from './merge/merge.ts';
 import { listDoubts } from './merge/report-doubts.ts';
 import { countOutcomes, writeConflicts } from './merge/report-outcomes.ts';
 import { divide, dueParts, estimateBytes, isResumed, type Progress } from './progress.ts';
@@ -50,6 +50,9 @@ export class Undo {
   #progress: Progress = { stage: 'whole' };
   /** The largest transaction that the group accepts, in bytes. */
   #limit = Number.POSITIVE_INFINITY;
+
+  /** The plan's merge, if one transaction commits all of it to tables that need no DDL first. */
+  #planned: Merged | undefined;
 
   private constructor(context: UndoContext, { definitions, aside }: TargetContext, journal: Journal) {
     this.#context = context;
@@ -95,14 +98,7 @@ export class Undo {
     const needsConsent = journal.steps.flat().some(({ table }) => !table.isRecreated);
     if (own.hasBegun(executed, 'whole')) this.#progress = { stage: 'finished' };
     else if (own.hasBegun(executed, 'parts') || bytes > this.#limit || !needsConsent) await this.#divide();
-    const due = dueParts(this.#progress);
-    // If an earlier run may have skipped conflicts, a parent may have stayed deleted while another row has
-    // its key. Its children must not be put back under that row. So merge the committed parts again, which
-    // marks such parents as blocked.
-    if (due && own.hasBegun(executed, 'skipping') && journal.foreignKeys.length > 0)
-      await primary.run((db) => merge(journal, db, { first: 1, last: due.first - 1 }, false));
-    const { lacksParents = false } =
-      (due && (await primary.run((db) => merge(journal, db, due, false)))) ?? {};
+    const { lacksParents = false } = (await this.#mergeDue()) ?? {};
     if (lacksParents && isFromLog && canRestore) throw new NeedsRestore(LACKS_PARENTS);
     await this.#writeConflicts();
     const result = await this.#result(false);
@@ -114,6 +110,22 @@ export class Undo {
       hasWork: hasRows || !this.#definitions.isComplete || this.#aside.hasObjectsLeft,
       ...(isSplit && { split: { bytes, limit: this.#limit } }),
     };
+  }
+
+  /** Merges the parts that are yet to be committed, without locks. */
+  async #mergeDue(): Promise<Merged | undefined> {
+    const { primary, own } = this.#context;
+    const journal = this.#journal;
+    const due = dueParts(this.#progress);
+    if (!due) return undefined;
+    // If an earlier run may have skipped conflicts, a parent may have stayed deleted while another row has
+    // its key. Its children must not be put back under that row. So merge the committed parts again, which
+    // marks such parents as blocked.
+    if (own.hasBegun(this.#definitions.executed, 'skipping') && journal.foreignKeys.length > 0)
+      await primary.run((db) => merge(journal, db, { first: 1, last: due.first - 1 }, false));
+    const merged = await primary.run((db) => merge(journal, db, due, false));
+    if (due.first === due.last && this.#definitions.isComplete) this.#planned = merged;
+    return merged;
   }
 
   /** Throws Permanent if the answer lacks a consent that the plan needs. */
@@ -163,8 +175,17 @@ export class Undo {
 
   async #applyRows(answer: UndoAnswer): Promise<void> {
     const { own, primary } = this.#context;
-    const commit = (gtid: string, parts: PartRange): Promise<void> =>
-      commitRows({ ...this.#context, journal: this.#journal }, gtid, parts, answer.skipsConflicts);
+    const commit = (gtid: string, parts: PartRange): Promise<void> => {
+      const planned = this.#planned;
+      this.#planned = undefined;
+      return commitRows(
+        { ...this.#context, journal: this.#journal },
+        gtid,
+        parts,
+        answer.skipsConflicts,
+        planned,
+      );
+    };
     if (this.#progress.stage === 'whole')
       await commit(own.gtid('whole', 1), { first: 1, last: 1 }).catch(async (error: unknown) => {
         // The size is only an estimate, so the group may still reject the transaction.

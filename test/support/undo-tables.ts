@@ -54,6 +54,7 @@ export const tablesOf = (shape: TableShape, number = 0): WorkingTables => ({
     isRecreated: false,
     recorded: [],
     batchRows: 100,
+    blankColumns: [],
   },
   ...{ before: `before_${shape.name}`, after: `after_${shape.name}`, live: `live_${shape.name}` },
   ...{ merged: `merged_${shape.name}`, encoder: `encoder_${shape.name}` },

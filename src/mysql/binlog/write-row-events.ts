@@ -23,10 +23,10 @@ const integer = (value: number): Buffer =>
   Buffer.from(value < 251 ? [value] : [252, value & 0xff, value >> 8]);
 
 function bitmap(bits: readonly boolean[]): Buffer {
-  const bytes = new Array<number>(Math.ceil(bits.length / 8)).fill(0);
-  for (const [index, bit] of bits.entries())
-    bytes[index >> 3] = (bytes[index >> 3] ?? 0) | (+bit << (index & 7));
-  return Buffer.from(bytes);
+  const bytes = Buffer.allocUnsafe(Math.ceil(bits.length / 8)).fill(0);
+  for (let index = 0; index < bits.length; index += 1)
+    if (bits[index]) bytes[index >> 3] = (bytes[index >> 3] ?? 0) | (1 << (index & 7));
+  return bytes;
 }
 
 function eventOf(type: number, flags: number, body: readonly Buffer[]): Buffer {

@@ -50,16 +50,17 @@ export function removedValues({ shape, live, merged }: WorkingTables, names: rea
 
 /**
  * Throws unless the primary now has exactly the merged rows under all keys that were read or written. JSON is
- * left out, because its copies may be inexact.
+ * left out, because its copies may be inexact, and so are the columns that the merge has not read.
  */
 export async function assertMerged(
   workspace: Workspace,
   primary: UndoSession,
   table: WorkingTables,
 ): Promise<void> {
-  const { shape, merged, batchRows } = table;
+  const { shape, merged, batchRows, blankColumns } = table;
   const values = shape.columns
     .filter(({ type, generated }) => type !== 'json' && generated !== 'virtual')
+    .filter((column) => !blankColumns.includes(column))
     .map((column) => `IFNULL(CRC32(${textOfValue('', column)}), '')`);
   const sum = `SELECT IFNULL(SUM(CRC32(CONCAT_WS(',', ${values})) + 1), 0) FROM`;
   const sumOn = async (db: UndoSession, from: string): Promise<bigint> =>

@@ -2,7 +2,7 @@
 import type { OwnGtids } from '../base/own-gtids.ts';
 import type { Primary } from '../base/primary.ts';
 import type { Journal, PartRange } from '../merge/changes.ts';
-import { merge } from '../merge/merge.ts';
+import { type Merged, merge } from '../merge/merge.ts';
 import { findsConflict } from '../merge/report-outcomes.ts';
 import { NewConflicts } from './check-consent.ts';
 import { assertMerged, assertNoOrphans, assertUnaltered } from './check-primary.ts';
@@ -15,17 +15,26 @@ export interface CommitContext {
   readonly journal: Journal;
 }
 
-/** Does nothing if the GTID has been committed already. Throws NewConflicts unless `skipsConflicts`. */
+/**
+ * Does nothing if the GTID has been committed already. Throws NewConflicts unless `skipsConflicts`. `planned`
+ * is the plan's merge of exactly these parts, if the working tables still hold it.
+ */
 export async function commitRows(
   { primary, own, journal }: CommitContext,
   gtid: string,
   parts: PartRange,
   skipsConflicts: boolean,
+  planned?: Merged,
 ): Promise<void> {
   using parents = new HeldParents(primary, journal);
+  let unused = planned;
   await primary.transaction(gtid, async (db) => {
     await parents.beginAttempt();
-    const merged = await merge(journal, db, parts, true);
+    // An attempt changes the working tables, so only the first one can use the plan's merge.
+    const earlier = unused;
+    unused = undefined;
+    const merged =
+      (await earlier?.reads?.stillHold(db)) && earlier ? earlier : await merge(journal, db, parts, true);
     const { tables } = merged;
     if (!skipsConflicts && (await findsConflict(journal, parts)))
       throw new NewConflicts('clients have changed some of the rows since the plan was made');

@@ -11,8 +11,15 @@ import { isSameValue, type RowChange, type RowImage, type RowKind } from '../../
 import type { RowTarget } from '../../mysql/binlog/write-row-events.ts';
 import { shownTable } from '../../mysql/sql/catalog.ts';
 import { CannotUndo, excludeAdvice, type UndoSession } from '../base/session.ts';
-import { columnsNamed, type ForeignKey, isSameTable, namesOf, type TableShape } from '../base/table-shape.ts';
-import type { Journal } from '../merge/changes.ts';
+import {
+  columnsNamed,
+  type ForeignKey,
+  isSameTable,
+  type KeyPart,
+  namesOf,
+  type TableShape,
+} from '../base/table-shape.ts';
+import { type Journal, mayChange } from '../merge/changes.ts';
 import { tableNamed, type WorkingTables } from '../merge/working-tables.ts';
 import {
   CREATE_DIFFERENT,
@@ -139,7 +146,11 @@ class Sender {
   async #replaceHolders(): Promise<void> {
     const { db } = this.#journal.workspace;
     const { shape } = this.table;
-    for (const statement of shape.uniques.flatMap((key) => markHolders(this.table, key)))
+    const steps = this.#journal.steps.flat().filter(({ table }) => table === this.table);
+    // A row that is put back may take over the ROW of a removed one, and is then sent as an update.
+    const mayMove = (key: readonly KeyPart[]): boolean =>
+      steps.some((step) => step.kinds.has('putBack') || mayChange(step, namesOf(key)));
+    for (const statement of shape.uniques.filter(mayMove).flatMap((key) => markHolders(this.table, key)))
       await db.run(statement);
     if (await db.number(findInexactInsert(this.table)))
       throw new CannotUndo(

@@ -42,6 +42,8 @@ export class UndoSession extends CopySession {
   #queued:
     | { readonly target: RowTarget; readonly isChecked: boolean; readonly statement: RowStatement }
     | undefined;
+  /** The last statement with rows. The server applies it while the next rows are collected. */
+  #sending: Promise<unknown> = Promise.resolve();
 
   /** Runs a statement without a timeout, because its time grows with the mistake. */
   run(sql: string): Promise<Rows> {
@@ -61,16 +63,26 @@ export class UndoSession extends CopySession {
 
   /** Applies a row as a row event, at the latest with `sendRows`. `isChecked` turns foreign keys on. */
   async queueRow(target: RowTarget, row: RowChange, isChecked = false): Promise<void> {
-    if (this.#queued?.target !== target || this.#queued.isChecked !== isChecked) await this.sendRows();
+    if (this.#queued?.target !== target || this.#queued.isChecked !== isChecked) await this.#beginSending();
     this.#queued ??= { target, isChecked, statement: new RowStatement(target, isChecked) };
     this.#queued.statement.add(row);
-    if (this.#queued.statement.bytes >= STATEMENT_BYTES) await this.sendRows();
+    if (this.#queued.statement.bytes >= STATEMENT_BYTES) await this.#beginSending();
   }
 
+  /** Resolves once all queued rows are applied. */
   async sendRows(): Promise<void> {
+    await this.#beginSending();
+    await this.#sending;
+  }
+
+  async #beginSending(): Promise<void> {
     const statement = this.#queued?.statement.toString();
     this.#queued = undefined;
-    if (statement) await this.run(statement);
+    await this.#sending;
+    if (!statement) return;
+    this.#sending = this.run(statement);
+    // The next call throws the error. Until then, it must not count as unhandled.
+    this.#sending.catch(() => undefined);
   }
 }
 

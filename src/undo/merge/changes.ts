@@ -15,6 +15,8 @@ import type { WorkingTables } from './working-tables.ts';
  * - `foreign_key` is the index of the key that has caused the conflict, in `Journal.foreignKeys`.
  * - `columns` lists the positions of the conflicting columns, and `old_again` of those that a later write has
  *   given their old values.
+ *
+ * In this row format, NULL takes as much room as a number. So a merge can update the rows in place.
  */
 export const CREATE_CHANGES = sql`
   CREATE TABLE changes (
@@ -22,7 +24,7 @@ export const CREATE_CHANGES = sql`
     chain BIGINT, part INT DEFAULT 1,
     ${ROW} BIGINT, state ENUM('done', 'reverted', 'blocked'), conflict VARCHAR(16), foreign_key INT,
     columns TEXT, old_again TEXT,
-    KEY (tbl, step), KEY (part, tbl, step))`;
+    KEY (tbl, step), KEY (part, tbl, step)) ROW_FORMAT = REDUNDANT`;
 
 export type ChangeKind = 'putBack' | 'remove' | 'change';
 

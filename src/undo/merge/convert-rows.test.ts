@@ -18,7 +18,7 @@ async function convert(columns: readonly ShapedColumn[], statements: readonly st
   const trace = traceTable(old, '0', ddlOf(...statements));
   const converter = new RowConverter(workspace, aShape('users', columns));
   const { filled, unknown } = await converter.convert(
-    { table: 'recorded_1', shape: old },
+    { storedIn: 'recorded', table: 'recorded_1', shape: old },
     trace,
     'before_users',
     'TRUE',

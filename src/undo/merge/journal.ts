@@ -12,6 +12,7 @@ import {
 } from '../base/table-shape.ts';
 import { ID, type Workspace } from '../base/workspace.ts';
 import type { Recording } from '../record/recording.ts';
+import { findBlankColumns } from './blank-columns.ts';
 import { type ChangeKind, CREATE_CHANGES, type Journal, type TableStep } from './changes.ts';
 import { pairColumns, RowConverter } from './convert-rows.ts';
 import { wasChanged } from './revert-sql.ts';
@@ -26,6 +27,8 @@ import {
 /** The bytes that Group Replication adds to a transaction for each unique or foreign key of a row image. */
 export const WRITE_SET_BYTES = 8;
 
+const KINDS: readonly ChangeKind[] = ['change', 'putBack', 'remove'];
+
 export async function writeJournal(
   { workspace, rows }: Recording,
   targets: readonly UndoTarget[],
@@ -39,14 +42,17 @@ export async function writeJournal(
     const table = await createWorkingTables(workspace, target, tables.length, foreignKeys);
     tables.push(table);
     const converter = new RowConverter(workspace, target.shape);
+    const own: TableStep[] = [];
     for (const recorded of target.recorded)
-      tableSteps.push(await listChanges(workspace, table, recorded, converter));
+      own.push(await listChanges(workspace, table, recorded, converter));
+    tableSteps.push(...own);
+    table.blankColumns = findBlankColumns(table, own, foreignKeys);
     table.batchRows = rowsInBatch(
       target.shape,
       await workspace.db.number(`SELECT MAX(bytes) FROM changes WHERE tbl = ${table.number}`),
     );
   }
-  for (const table of new Set(rows.flatMap(({ before, after }) => [before.table, after.table])))
+  for (const table of new Set(rows.flatMap(({ before, after }) => [before.storedIn, after.storedIn])))
     await workspace.db.run(`DROP TABLE ${table}`);
   const steps = Map.groupBy(
     tableSteps.filter(({ kinds }) => kinds.size > 0).sort((a, b) => b.step - a.step),
@@ -76,21 +82,26 @@ async function listChanges(
   const added = await converter.convert(recorded.before, trace, table.before, range);
   await converter.convert(recorded.after, trace, table.after, range);
   const columns = plainColumns({ columns: presentOf(plainColumns(old)) });
-  const [differs = []] = await db.run(findChangedColumns(table, columns, range));
+  const [[updated, ...differs] = []] = await db.run(findChangedColumns(table, columns, range));
+  const isOnlyUpdates =
+    Number(updated) === ranges.reduce((sum, { firstId, lastId }) => sum + lastId - firstId + 1, 0);
   const changed = columns.filter((_, at) => differs[at] === '1');
   const kinds = new Set<ChangeKind>();
-  for (const kind of ['change', 'putBack', 'remove'] as const)
+  for (const kind of isOnlyUpdates ? KINDS.slice(0, 1) : KINDS)
     if (await db.change(insertChanges({ step, table, changed }, kind, range))) kinds.add(kind);
   return { step, table, columns, changed, ...added, kinds };
 }
 
-/** Selects for each column whether it differs in any of the rows whose IDs meet the condition `range`. */
+/**
+ * Selects the number of rows that exist both before and after their step, and then for each column whether it
+ * differs in any of them. Only the IDs that meet the condition `range` count.
+ */
 export const findChangedColumns = (
   { before, after }: WorkingTables,
   columns: readonly ShapedColumn[],
   range: string,
 ): string => sql`
-  SELECT ${columns.map((column) => `MAX(${wasChanged(column)})`).join(', ')}
+  SELECT COUNT(*), ${columns.map((column) => `MAX(${wasChanged(column)})`).join(', ')}
   FROM ${before} AS old JOIN ${after} AS mistaken USING (${ID})
   WHERE ${range}`;
 

@@ -16,7 +16,10 @@ import { sql } from '../base/sql.ts';
 import { named, plainColumns } from '../base/table-shape.ts';
 import { hasInvalidText, InvalidText } from '../base/valid-text.ts';
 import { ROW, type Workspace } from '../base/workspace.ts';
+import type { NotedReads } from './noted-reads.ts';
 import { INEXACT, rowsInBatch, type WorkingTables } from './working-tables.ts';
+
+type Lock = 'UPDATE' | 'SHARE';
 
 /** A query in the workspace for the distinct values of some columns. */
 export interface Values {
@@ -59,51 +62,52 @@ export async function* conditionsFor(
 export class LiveRows implements AsyncDisposable {
   readonly #workspace: Workspace;
   readonly #primary: UndoSession;
-  readonly #locks: boolean;
+  readonly #noted: NotedReads | undefined;
   /** The working tables that `lookUp` has created. */
   readonly #found: string[] = [];
 
-  /** With `locks`, the rows stay as they were read until the session's transaction ends. */
-  constructor(workspace: Workspace, primary: UndoSession, locks: boolean) {
+  /**
+   * With `noted`, the rows are read without locks, and the reads are noted there. Otherwise they stay locked
+   * until the session's transaction ends.
+   */
+  constructor(workspace: Workspace, primary: UndoSession, noted: NotedReads | undefined) {
     this.#workspace = workspace;
     this.#primary = primary;
-    this.#locks = locks;
+    this.#noted = noted;
   }
 
   /** Adds the rows with these values in the columns `names` to `live` and `merged`, unless they are there. */
-  async copy(
-    table: WorkingTables,
-    names: readonly string[],
-    values: Values,
-    lock: 'UPDATE' | 'SHARE',
-  ): Promise<void> {
+  async copy(table: WorkingTables, names: readonly string[], values: Values, lock: Lock): Promise<void> {
     const { db } = this.#workspace;
-    const { shape, live, merged, batchRows } = table;
+    const { shape, live, merged, batchRows, blankColumns } = table;
     const location = table.location();
     if (!location || names.some((name) => table.absentColumns().includes(name))) return;
     const plain = plainColumns(shape);
-    const columns = plain.filter(({ name }) => !table.absentColumns().includes(name));
+    const columns = plain.filter(
+      (column) => !table.absentColumns().includes(column.name) && !blankColumns.includes(column),
+    );
+    const blanks = blankColumns.map(({ type }) => (type === 'json' ? "'null'" : "''"));
     const known = await db.number(`SELECT MAX(${ROW}) FROM ${live}`);
     const select = `${SELECT_BY_INDEX} ${columns.map((column) => textOfValue('', column))}, ${hasInexactJson(columns)}`;
-    const locking = this.#locks ? `FOR ${lock}` : '';
     for await (const condition of conditionsFor(this.#workspace, values, names, batchRows)) {
       const from = `FROM ${quoteTable(location)} AS t WHERE ${condition}`;
       // The rows may have grown since the mistake, or be parents and children of any size and number.
-      const [[total, largest, isInvalid] = []] = await this.#primary.run(
-        `${SELECT_BY_INDEX} COUNT(*), MAX(${loggedBytes('', columns)}), MAX(${hasInvalidText('', columns)}) ${from} ${locking}`,
+      const [[total, largest, isInvalid] = []] = await this.#read(
+        `${SELECT_BY_INDEX} COUNT(*), MAX(${loggedBytes('', columns)}), MAX(${hasInvalidText('', columns)}) ${from}`,
+        lock,
       );
       if (Number(isInvalid)) throw new InvalidText(shape);
       // The extra row saves a query: a whole batch of keys then leaves the page short, which ends the loop.
       const page = rowsInBatch(shape, Number(largest)) + 1;
       for (let offset = 0, isFull = Number(total) > 0; isFull; offset += page) {
-        const rows = await this.#primary.queryBytes(
-          `${select} ${from} LIMIT ${page} OFFSET ${offset} ${locking}`,
-        );
+        const rows = await this.#read(`${select} ${from} LIMIT ${page} OFFSET ${offset}`, lock);
         isFull = rows.length === page;
-        const tuples = rows.map((row) => `${tupleOf(columns, row).slice(0, -1)}, ${Number(row.at(-1))})`);
+        const tuples = rows.map(
+          (row) => `${tupleOf(columns, row).slice(0, -1)}, ${[Number(row.at(-1)), ...blanks]})`,
+        );
         if (rows.length > 0)
           await db.run(
-            `INSERT INTO ${live} (${listOf('', columns)}, ${INEXACT}) VALUES ${tuples} ON DUPLICATE KEY UPDATE ${ROW} = ${ROW}`,
+            `INSERT INTO ${live} (${listOf('', [...columns, { name: INEXACT }, ...blankColumns])}) VALUES ${tuples} ON DUPLICATE KEY UPDATE ${ROW} = ${ROW}`,
           );
       }
     }
@@ -128,15 +132,25 @@ export class LiveRows implements AsyncDisposable {
       `CREATE TABLE ${found} (KEY (${listOf('', columns)})) SELECT ${renamed} FROM (${values.select}) AS chosen LIMIT 0`,
     );
     for await (const condition of conditionsFor(this.#workspace, values, names, LOOKUP_ROWS)) {
-      const rows = await this.#primary
-        .queryBytes(
-          `${SELECT_BY_INDEX} DISTINCT ${columns.map((column) => textOfValue('', column))} FROM ${quoteTable(table)} AS t WHERE ${condition} ${this.#locks ? 'FOR SHARE' : ''}`,
-        )
-        .catch((error: unknown) => (isMissing(error) ? [] : Promise.reject(error)));
+      const rows = await this.#read(
+        `${SELECT_BY_INDEX} DISTINCT ${columns.map((column) => textOfValue('', column))} FROM ${quoteTable(table)} AS t WHERE ${condition}`,
+        'SHARE',
+        true,
+      );
       if (rows.length > 0)
         await db.run(`INSERT INTO ${found} VALUES ${rows.map((row) => tupleOf(columns, row))}`);
     }
     return found;
+  }
+
+  /** Runs a query on the primary. With `mayBeMissing`, a table that does not exist has no rows. */
+  async #read(query: string, lock: Lock, mayBeMissing = false): Promise<Rows> {
+    const locking = `${query} FOR ${lock}`;
+    const rows = await this.#primary
+      .queryBytes(this.#noted ? query : locking)
+      .catch((error: unknown) => (mayBeMissing && isMissing(error) ? [] : Promise.reject(error)));
+    await this.#noted?.note(locking, rows);
+    return rows;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

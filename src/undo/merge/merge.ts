@@ -9,19 +9,22 @@ import { isInParts, type Journal, mayChange, type PartRange, type TableStep } fr
 import { checkConstraints } from './check-constraints.ts';
 import { ConstraintStatements } from './constraint-sql.ts';
 import { LiveRows, type Values } from './live-rows.ts';
+import { NotedReads } from './noted-reads.ts';
 import { revertStep } from './revert-sql.ts';
 import type { WorkingTables } from './working-tables.ts';
 
 export interface Merged {
   /** The tables that have changes in the parts. */
   readonly tables: readonly WorkingTables[];
-  /** For each of them, the last ROW that was read with an exclusive lock, if the merge has locked rows. */
+  /** For each of them, the last ROW that gets an exclusive lock when the rows are locked. */
   readonly lastExclusiveRows: ReadonlyMap<WorkingTables, number>;
   /**
    * True if a row was blocked because its foreign key finds no parent. That conflict is false if the row was
    * already an orphan before the mistake, which only a restore can show.
    */
   readonly lacksParents: boolean;
+  /** What the merge has read from the primary, if it has locked no rows. */
+  readonly reads: NotedReads | undefined;
 }
 
 /**
@@ -35,7 +38,8 @@ export async function merge(
   locks: boolean,
 ): Promise<Merged> {
   const { db, say } = journal.workspace;
-  await using live = new LiveRows(journal.workspace, primary, locks);
+  const reads = locks ? undefined : await NotedReads.begin(db);
+  await using live = new LiveRows(journal.workspace, primary, reads);
   await clear(journal, parts);
   const due = new Set(
     (await db.run(`SELECT DISTINCT tbl, step FROM changes WHERE ${isInParts(parts)}`)).map(String),
@@ -56,7 +60,7 @@ export async function merge(
     for (const statement of statements) await db.run(statement);
   }
   const lacksParents = await checkConstraints(journal, live, steps, parts);
-  return { tables: [...byTable.keys()], lastExclusiveRows, lacksParents };
+  return { tables: [...byTable.keys()], lastExclusiveRows, lacksParents, reads };
 }
 
 async function clear({ workspace: { db }, tables }: Journal, parts: PartRange): Promise<void> {

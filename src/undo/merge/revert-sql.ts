@@ -108,8 +108,8 @@ export class StepStatements {
    * row can then be inserted anew.
    */
   adoptExactJson(): string[] {
-    const { shape, after, live, merged } = this.#step.table;
-    const columns = plainColumns(shape).filter(({ type }) => type === 'json');
+    const { shape, after, live, merged, blankColumns } = this.#step.table;
+    const columns = plainColumns(shape).filter((one) => one.type === 'json' && !blankColumns.includes(one));
     if (columns.length === 0) return [];
     const isUnchanged = all(
       columns.flatMap((one) => [holds('live', 'mistaken', one), isSame('live', 'merged', one)]),

@@ -6,7 +6,14 @@ import { shownTable, type TableName } from '../../mysql/sql/catalog.ts';
 import { bytesOf } from '../../seed/copy/raw-bytes-session.ts';
 import { indexOn } from '../base/column-sql.ts';
 import { CannotUndo, excludeAdvice } from '../base/session.ts';
-import { type ForeignKey, isSameTable, named, passiveLines, type TableShape } from '../base/table-shape.ts';
+import {
+  type ForeignKey,
+  isSameTable,
+  named,
+  passiveLines,
+  type ShapedColumn,
+  type TableShape,
+} from '../base/table-shape.ts';
 import type { Trace } from '../base/trace-table.ts';
 import { ID, ROW, type Workspace } from '../base/workspace.ts';
 import type { RecordedRows } from '../record/recording.ts';
@@ -54,6 +61,8 @@ export interface WorkingTables extends UndoTarget {
   readonly encoder: string;
   /** The number of rows to handle in one statement, so that it takes a few MiB. */
   batchRows: number;
+  /** The columns that have an empty value in `live` and `merged`, because the merge does not need them. */
+  blankColumns: readonly ShapedColumn[];
 }
 
 export async function createWorkingTables(
@@ -99,6 +108,7 @@ export async function createWorkingTables(
     ),
     encoder: await create('encoder'),
     batchRows: 1,
+    blankColumns: [],
   };
 }
 

@@ -15,11 +15,11 @@ import { listOf } from '../base/column-sql.ts';
 import type { MistakeLog } from '../base/mistake-log.ts';
 import { NeedsRestore, NeedsVolume } from '../base/session.ts';
 import { sql } from '../base/sql.ts';
-import { type ForeignKey, passiveLines, type TableShape } from '../base/table-shape.ts';
+import { assertMergeable, type ForeignKey, passiveLines, type TableShape } from '../base/table-shape.ts';
 import { ID, WORKSPACE } from '../base/workspace.ts';
 import { needInRowsOf, type RowTest } from './need-for-restore.ts';
 import type { Step } from './record-rows.ts';
-import type { Recording, RowCopies } from './recording.ts';
+import { type Recording, type RowCopies, storedColumns } from './recording.ts';
 
 /** The primary's definitions, which no statement has changed since the first mistake. */
 export interface PresentSchema {
@@ -120,6 +120,7 @@ export class LogRecorder {
     const isExcluded = recording.isExcluded(shape);
     const need = needInRowsOf(shape, this.#schema.foreignKeys, isExcluded);
     if (isExcluded) return { need, images: undefined };
+    assertMergeable(shape);
     const [model, name, spans] = [
       workspace.newName('model'),
       workspace.newName('images'),
@@ -134,14 +135,20 @@ export class LogRecorder {
     );
     await workspace.db.run(`CREATE TABLE ${spans} (${ID} BIGINT PRIMARY KEY, first BIGINT, last BIGINT)`);
     const target = { ...map, database: WORKSPACE, table: name, columns: [...map.columns, BIGINT] };
-    const before = await recording.copiesFor('before', shape, model);
-    return {
-      need,
-      images: { target, spans, before, after: await recording.copiesFor('after', shape, model) },
+    // A row's first image counts if that is an old one, and its last image if that is a new one.
+    const viewOf = async (moment: 'before' | 'after'): Promise<RowCopies> => {
+      const view = workspace.newName(`recorded_${moment}`);
+      const [place, parity] = moment === 'before' ? ['first', 0] : ['last', 1];
+      await workspace.db.run(sql`
+        CREATE VIEW ${view} AS SELECT span.${ID}, ${listOf('image', storedColumns(shape))}
+        FROM ${spans} AS span STRAIGHT_JOIN ${name} AS image ON image.${PLACE} = span.${place}
+        WHERE span.${place} % 2 = ${parity}`);
+      return { table: view, storedIn: name, shape };
     };
+    return { need, images: { target, spans, before: await viewOf('before'), after: await viewOf('after') } };
   }
 
-  /** Keeps each row's first image if that is an old one, and its last image if that is a new one. */
+  /** Numbers the rows of the step that has just been loaded, and finds each one's first and last image. */
   async #endStep(step: Step): Promise<void> {
     const recording = this.#recording;
     const { db } = recording.workspace;
@@ -153,10 +160,12 @@ export class LogRecorder {
         INSERT INTO ${spans}
         SELECT ${recording.lastId} + ROW_NUMBER() OVER (ORDER BY ${key}), MIN(${PLACE}), MAX(${PLACE})
         FROM ${target.table} WHERE ${PLACE} >= ${this.#firstPlace} GROUP BY ${key}`);
-      const imagesAt = (place: string, parity: number): string =>
-        `${spans} AS span STRAIGHT_JOIN ${target.table} AS t ON t.${PLACE} = span.${place} WHERE span.${ID} >= ${firstId} AND span.${place} % 2 = ${parity}`;
-      await recording.copyRows(before, `span.${ID}`, imagesAt('first', 0));
-      await recording.copyRows(after, `span.${ID}`, imagesAt('last', 1));
+      for (const { table, shape } of [before, after])
+        await recording.assertValidText(
+          shape,
+          storedColumns(shape),
+          `${table} AS t WHERE ${ID} >= ${firstId}`,
+        );
       recording.rows.push({ ...step, before, after, firstId, lastId: recording.lastId });
     }
     this.#touched.clear();

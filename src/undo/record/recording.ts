@@ -24,6 +24,8 @@ import { ID, type Workspace } from '../base/workspace.ts';
 /** A working table with rows in the types that their table had at the time, each under its ID. */
 export interface RowCopies {
   readonly table: string;
+  /** The table that holds the rows. It is `table` itself, unless that is a view. */
+  readonly storedIn: string;
   readonly shape: TableShape;
 }
 
@@ -180,22 +182,16 @@ export class Recording {
     return [...this.#unmet];
   }
 
-  /**
-   * Returns the working table for rows of this shape. Steps share it, because there can be thousands. It
-   * takes the types of its columns from the table `model` on the private server.
-   */
-  async copiesFor(
-    moment: 'before' | 'after',
-    shape: TableShape,
-    model = quoteTable(shape),
-  ): Promise<RowCopies> {
+  /** Returns the working table for rows of this shape. Steps share it, because there can be thousands. */
+  async copiesFor(moment: 'before' | 'after', shape: TableShape): Promise<RowCopies> {
     assertMergeable(shape);
     const key = JSON.stringify([moment, quoteTable(shape), shape.key, shape.columns]);
     const known = this.#copies.get(key);
     if (known) return known;
-    const copies = { table: this.workspace.newName(`recorded_${moment}`), shape };
+    const table = this.workspace.newName(`recorded_${moment}`);
+    const copies = { table, storedIn: table, shape };
     await this.workspace.db.run(
-      `CREATE TABLE ${copies.table} (${ID} BIGINT PRIMARY KEY) SELECT ${listOf('', storedColumns(shape))} FROM ${model} LIMIT 0`,
+      `CREATE TABLE ${table} (${ID} BIGINT PRIMARY KEY) SELECT ${listOf('', storedColumns(shape))} FROM ${quoteTable(shape)} LIMIT 0`,
     );
     this.#copies.set(key, copies);
     return copies;
@@ -203,7 +199,7 @@ export class Recording {
 
   /** Gives each row of the alias `t` a new ID, in the order of its key. `from` is the FROM clause. */
   async numberRows(shape: TableShape, from: string): Promise<NumberedRows> {
-    await this.#assertValidText(shape, columnsNamed(shape, namesOf(shape.key)), from);
+    await this.assertValidText(shape, columnsNamed(shape, namesOf(shape.key)), from);
     const ids = this.workspace.newName('ids');
     const firstId = this.lastId + 1;
     const key = listOf('t', shape.key);
@@ -218,13 +214,14 @@ export class Recording {
   /** Copies rows of the alias `t`, and returns their number. `from` is the FROM clause. */
   async copyRows({ table, shape }: RowCopies, id: string, from: string): Promise<number> {
     const columns = storedColumns(shape);
-    await this.#assertValidText(shape, columns, from);
+    await this.assertValidText(shape, columns, from);
     return this.workspace.db.change(
       `INSERT INTO ${table} (${ID}, ${listOf('', columns)}) SELECT ${id}, ${copiesOf('t', columns)} FROM ${from}`,
     );
   }
 
-  async #assertValidText(table: TableName, columns: readonly ShapedColumn[], from: string): Promise<void> {
+  /** Throws InvalidText if a row of the alias `t` cannot be copied. `from` is the FROM clause. */
+  async assertValidText(table: TableName, columns: readonly ShapedColumn[], from: string): Promise<void> {
     if (!columns.some(({ charset }) => charset)) return;
     if (await this.workspace.db.number(`SELECT MAX(${hasInvalidText('t', columns)}) FROM ${from}`))
       throw new InvalidText(table);
@@ -232,5 +229,5 @@ export class Recording {
 }
 
 /** Stored generated columns are recorded too, to see whether they can be computed again. */
-const storedColumns = ({ columns }: TableShape): ShapedColumn[] =>
+export const storedColumns = ({ columns }: TableShape): ShapedColumn[] =>
   columns.filter(({ generated }) => generated !== 'virtual');

@@ -149,6 +149,23 @@ describe('undo', { skip: noMysqld || without('undo', '8.0.23') }, () => {
     assert.equal(await rows(), '0,7');
   });
 
+  test('undo keeps what is written to other columns after its plan, and notices a parent that is deleted then', async () => {
+    await scene.sql(
+      ...['CREATE DATABASE since', 'USE since', 'CREATE TABLE p (id INT PRIMARY KEY)'],
+      'CREATE TABLE c (id INT PRIMARY KEY, p INT, note TEXT NOT NULL, tags JSON NOT NULL, FOREIGN KEY (p) REFERENCES p (id))',
+      ...['INSERT INTO p VALUES (1), (2)', "INSERT INTO c VALUES (1, 1, 'old', '[1]')"],
+    );
+    const mistake = await scene.mistake('UPDATE since.c SET p = 2');
+    const first = await scene.planFromLog([mistake]);
+    await scene.sql('DELETE FROM since.p WHERE id = 1');
+    await assert.rejects(first.confirm(), NewConflicts);
+    await scene.sql('INSERT INTO since.p VALUES (1)');
+    const second = await scene.planFromLog([mistake]);
+    await scene.sql("UPDATE since.c SET note = 'new'");
+    await second.confirm();
+    assert.deepEqual(await scene.sql('SELECT p, note, CAST(tags AS CHAR) FROM since.c'), [[1, 'new', '[1]']]);
+  });
+
   test('an undo from the log says why it needs a restore or a larger volume, before it changes anything', async () => {
     await scene.sql(
       ...[
