@@ -22,6 +22,8 @@ const deltaOf = (before: Cells, after: Cells): string[] =>
     before.get(cell) === after.get(cell) ? [] : `${cell}=${after.get(cell)}`,
   );
 
+const rowOf = (change: string): string => change.split(' ').slice(0, 2).join(' ');
+
 export class Accidents implements History {
   readonly live: string;
   readonly gtids: string[] = [];
@@ -45,6 +47,11 @@ export class Accidents implements History {
   /** The cells that mistakes have written, with their values, and the rows that good writes have changed. */
   readonly #mistaken = new Set<string>();
   readonly #written = new Set<string>();
+  /**
+   * The keys whose rows a TRUNCATE or an earlier mistake has removed. A row with such a key is one that a
+   * mistake has inserted, so a write to it depends on that mistake, and has a true conflict.
+   */
+  readonly #successors = new Set<string>();
   /** The good writes to tables that have replaced old ones, as the table and the row's id. */
   readonly #toNewTables: [Table, number][] = [];
   #serial = 100;
@@ -108,9 +115,17 @@ export class Accidents implements History {
       this.gtids.push(await gtidsOf(() => this.#runIn(this.live, [], statements)));
       await this.#db.query('SET foreign_key_checks = ON');
       for (const change of deltaOf(before, await this.#cells(this.live))) this.#mistaken.add(change);
+      this.#noteSuccessors(statements, before);
       for (let moves = this.#random.below(count === 1 ? 7 : 3); moves > 0; moves -= 1) await this.#goodMove();
     }
     await this.#db.query("SET timestamp = DEFAULT, time_zone = '+00:00'");
+  }
+
+  #noteSuccessors(statements: readonly string[], before: Cells): void {
+    for (const table of TABLES)
+      for (const id of IDS)
+        if (statements.includes(`TRUNCATE ${this.#names[table]}`) || !before.has(`${table} ${id} id`))
+          this.#successors.add(`${table} ${id}`);
   }
 
   async #mistake(): Promise<string[]> {
@@ -287,11 +302,12 @@ export class Accidents implements History {
     // No undo can tell a write of the mistake's own value from the mistake.
     const isKnowable =
       `${live}` === `${twin}` &&
+      !live.some((change) => this.#successors.has(rowOf(change))) &&
       !live.some((change) => this.#mistaken.has(change) && !change.endsWith('=undefined'));
     await this.#db.query(isKnowable ? 'COMMIT' : 'ROLLBACK');
     if (!isKnowable) return;
     this.log.push(`good: ${statement}`);
-    for (const change of live) this.#written.add(change.split(' ').slice(0, 2).join(' '));
+    for (const change of live) this.#written.add(rowOf(change));
   }
 
   /** Leaves out the lost tables of the live database, unless the undo has run. */
