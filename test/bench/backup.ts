@@ -8,7 +8,7 @@ import { pollCluster } from '../e2e/support/kubectl.ts';
 import { s3In } from '../e2e/support/s3.ts';
 import { realMysql } from '../e2e/support/samples.ts';
 import { onNode } from '../e2e/support/tools.ts';
-import { workloadOn } from '../e2e/support/workload.ts';
+import { type Workload, workloadOn } from '../e2e/support/workload.ts';
 
 /** The seconds for which clients write before the backup, to measure their normal throughput. */
 const BEFORE = 30;
@@ -40,16 +40,12 @@ export interface BackupCost {
   readonly writesPerSecond: Readonly<Record<string, number>>;
 }
 
-export async function costOfBackup(
-  at: E2eTest,
+/** Fills the table `app.padding`. */
+export async function addPadding(
+  application: Workload,
   gigabytes: number,
   tell: (text: string) => void,
-): Promise<BackupCost> {
-  const store = await s3In(at);
-  const storage = { size: `${gigabytes * 3 + 1}Gi` };
-  await at.apply(realMysql('full', { storage, backup: { store } }));
-  await at.until('full', 'Healthy', 300);
-  const application = await workloadOn(at, 'full');
+): Promise<void> {
   await application.sql('CREATE TABLE app.seed (id INT AUTO_INCREMENT PRIMARY KEY)');
   await application.sql('CREATE TABLE app.padding (id INT AUTO_INCREMENT PRIMARY KEY, data BLOB)');
   await application.sql('INSERT INTO app.seed VALUES ()');
@@ -62,6 +58,19 @@ export async function costOfBackup(
     await application.sql(fill);
     if (megabytes % 240 === 0) tell(`${megabytes} MB are written`);
   }
+}
+
+export async function costOfBackup(
+  at: E2eTest,
+  gigabytes: number,
+  tell: (text: string) => void,
+): Promise<BackupCost> {
+  const store = await s3In(at);
+  const storage = { size: `${gigabytes * 3 + 1}Gi` };
+  await at.apply(realMysql('full', { storage, backup: { store } }));
+  await at.until('full', 'Healthy', 300);
+  const application = await workloadOn(at, 'full');
+  await addPadding(application, gigabytes, tell);
   await application.sql(
     'CREATE TABLE app.noise (id INT AUTO_INCREMENT PRIMARY KEY, text TEXT, at TIMESTAMP(3) DEFAULT NOW(3))',
   );

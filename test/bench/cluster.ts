@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { Misused, runScriptCli, type Values, wholeNumber } from '../../src/tools/script-cli-runner.ts';
-import { freshNamespace } from '../e2e/support/e2e.ts';
+import { type E2eTest, freshNamespace } from '../e2e/support/e2e.ts';
 import { kubectl, kubectlWith, pollCluster } from '../e2e/support/kubectl.ts';
 import { FUNCTION_PODS, NAMESPACE, TEST_LABEL } from '../e2e/support/names.ts';
 import { asleep, buildImage, functionPods, install, writeOverlay } from '../e2e/support/operator.ts';
@@ -26,6 +26,7 @@ import { costOfSleep } from './sleep.ts';
 import { soakTable } from './soak-report.ts';
 import { playSoak } from './soak-run.ts';
 import { costOfDatabases } from './tenant-databases.ts';
+import { costOfUndo } from './undo-one-row.ts';
 import { costWithoutKnative } from './without-knative.ts';
 import { type Options, playWorkload, WORKLOAD_PARTS, worstOf } from './workload.ts';
 
@@ -39,6 +40,7 @@ into the namespace ${NAMESPACE} and leaves it there.
   --rounds N          (20)
   --only rest         only what members at rest cost the node, in percent of a core; needs CLUSTER_NODE
   --only backup       only what a backup costs: its containers, the writers beside it, and the restore; needs CLUSTER_NODE
+  --only undo         only how long the undo of one deleted row takes, --rounds times (5) without and with --gb beside it
   --only sleep        only how long a client waits for a sleeping Mysql, and what that costs at rest
   --only kill         only how long writes are away when the primary's mysqld is killed
   --only pooler-load  only these four through spec.pooler, on one Mysql; or name one. A missed goal fails the run:
@@ -128,6 +130,7 @@ const WAITS = new Map<string, (...args: Parameters<typeof costOfKill>) => Promis
 const PARTS = [
   'rest',
   'backup',
+  'undo',
   ...WAITS.keys(),
   ...POOLER_PARTS,
   'pairs',
@@ -141,7 +144,14 @@ const ALIASES = new Map<string | undefined, string>([
   ['wake', 'sleep'],
   ['agent', 'rest'],
 ]);
-const PARTS_WITH_S3 = new Set<string | undefined>(['backup', 'pairs', 'failover', 'soak', 'endurance']);
+const PARTS_WITH_S3 = new Set<string | undefined>([
+  'backup',
+  'undo',
+  'pairs',
+  'failover',
+  'soak',
+  'endurance',
+]);
 
 const OPTIONS = {
   kubeconfig: { type: 'string' },
@@ -221,7 +231,10 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
     const { figures, missed } = await playPooler(values.only, rounds, tell);
     return conclude(values, figures, JSON.stringify(figures, undefined, 2), missed);
   }
-  const waits = WAITS.get(values.only ?? '');
+  const waits =
+    values.only === 'undo'
+      ? (at: E2eTest) => costOfUndo(at, { rounds, gigabytes }, tell)
+      : WAITS.get(values.only ?? '');
   if (values.only === 'backup' || waits) {
     process.env.CLUSTER_SUITE = JSON.stringify({
       image,
@@ -265,7 +278,7 @@ const baseFor = (values: Values<typeof OPTIONS>) =>
 
 function defaultRounds({ only, pair }: Values<typeof OPTIONS>): string {
   if (pair) return '1';
-  return only === 'failover' ? '5' : '20';
+  return only === 'failover' || only === 'undo' ? '5' : '20';
 }
 
 /**
