@@ -1,6 +1,7 @@
 /**
- * The commands `backup undo` and `backup undo-log`, which the Jobs of `kubectl mysql undo` run. The first
- * restores the old rows, and the second reads them from the binary log. See src/api/undo.ts for their output.
+ * Implements the commands `backup undo` and `backup undo-log`, which the Jobs of `kubectl mysql undo` run.
+ * The first gets the rows from before the mistakes by restoring a backup, and the second reads them from the
+ * binary log. See src/api/undo.ts for their output.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { UndoLine, UndoNeeds } from '../api/undo.ts';
@@ -16,7 +17,10 @@ import { type OldRows, UndoRun } from './run.ts';
 
 type Print = (line: UndoLine) => void;
 
-/** How long the program stays after its last line, so that the plugin can fetch the conflicts. */
+/**
+ * How long the program keeps running after it has printed its result or error, so that the kubectl plugin can
+ * fetch the conflicting rows from its container.
+ */
 const LINGER_MS = 600_000;
 const PROGRESS_INTERVAL_MS = 1_000;
 
@@ -51,7 +55,8 @@ export async function runUndo(env: NodeJS.ProcessEnv, print: Print, from: OldRow
     const settings = { ...readSettings(env), sizeField: 'spec.backup.storage.size' };
     const store = env.STORE_BUCKET || from === 'restore' ? storeFrom(env) : undefined;
     run = new UndoRun(env, { settings, store, clock: () => new Date(), say, signal }, print);
-    // The server's container must stay to the end, because it empties the volume, with the conflicts on it.
+    // The pause for the plugin is inside this callback, because the container of the Job's private mysqld
+    // exits when the callback ends. It then empties the volume, which holds the file with the conflicts.
     await withPrivateServer(env, signal, async (server) => {
       await run?.on(server, from).catch((error: unknown) => {
         // If the private server has crashed, withPrivateServer finds the cause in its log.

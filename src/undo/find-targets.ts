@@ -1,4 +1,7 @@
-/** Matches the recorded tables with those on the primary, and refuses what has changed too much since. */
+/**
+ * Finds the targets of an undo: the tables on the primary to which the rows that were recorded for the
+ * mistakes belong now. It refuses a table that has changed too much since.
+ */
 import type { UndoTable } from '../api/undo.ts';
 import { quoteTable, shownTable, type TableName } from '../mysql/sql/catalog.ts';
 import { quoteName, quoteText, shownName } from '../mysql/sql/quote.ts';
@@ -20,7 +23,10 @@ import type { RecordedStep, UndoTarget } from './merge/working-tables.ts';
 import { ownerOf } from './record/record-drops.ts';
 import type { DroppedTable, Recording } from './record/recording.ts';
 
-/** Refuses what the log and the primary already show, before a restore that can take hours. */
+/**
+ * Throws CannotUndo if the binary log and the primary already show that one of the mistakes' tables cannot be
+ * undone. This runs before the old rows are fetched, because a restore can take hours.
+ */
 export async function assertTablesUsable(
   primary: UndoSession,
   mistakes: readonly Mistake[],
@@ -34,7 +40,8 @@ export async function assertTablesUsable(
       const key = `${mistake.kind} ${quoteTable(table)}`;
       if (!skipped.has(quoteTable(table)) && !seen.has(key)) await assertUsable(primary, mistake, table, ddl);
       seen.add(key);
-      // A table that has this name afterwards is kept aside, whatever has become of it.
+      // Skip this name in the later mistakes. It then stands for a new table, which the undo only renames to
+      // make room, whatever its definition is.
       if (mistake.kind === 'dropTables' || mistake.kind === 'createTable') skipped.add(quoteTable(table));
     }
 }
@@ -66,7 +73,10 @@ async function assertDatabaseExists(primary: UndoSession, table: TableName): Pro
     );
 }
 
-/** The undo follows a rename, unless another table has got the name, as after an online schema change. */
+/**
+ * Throws CannotUndo if the table has been renamed and another table has its old name, as after an online
+ * schema change. It is then unclear which of the two has the rows. The undo follows any other rename.
+ */
 async function assertNameFree(primary: UndoSession, old: TableName, { table }: Trace): Promise<void> {
   if (!isSameTable(old, table) && (await readShape(primary, old)))
     throw new CannotUndo(
@@ -172,7 +182,10 @@ async function targetOf(
   };
 }
 
-/** Data that a tenant has dropped must not come back into a database that another one has now. */
+/**
+ * Throws CannotUndo if a database belongs to another tenant than at the mistake. Data that one tenant has
+ * dropped must not come back into another tenant's database.
+ */
 export async function assertSameOwners(
   primary: Pick<UndoSession, 'run'>,
   { owners }: Pick<Recording, 'owners'>,
@@ -193,7 +206,11 @@ function withColumn(shape: TableShape, { column, predecessors }: Recording['colu
 const exists = async (primary: UndoSession, view: string, condition: string): Promise<boolean> =>
   (await primary.number(`SELECT COUNT(*) FROM information_schema.${view} WHERE ${condition}`)) > 0;
 
-/** Throws CannotUndo if something that the undo does not keep aside has a name that the table needs. */
+/**
+ * Throws CannotUndo if a dropped table cannot be created again: its database is gone, or its name or the name
+ * of one of its triggers or constraints is taken. A name does not count as taken if the undo will free it
+ * itself (apply/set-aside.ts).
+ */
 async function assertCanRecreate(
   primary: UndoSession,
   { recording, definitions, aside }: TargetContext,
@@ -233,7 +250,10 @@ async function assertCanRecreate(
   }
 }
 
-/** Returns the foreign keys from and to the targets, as they will be once all tables are back. */
+/**
+ * Returns the foreign keys from and to the tables that the undo writes to, as they will be once the dropped
+ * tables are back.
+ */
 export function foreignKeysOf(
   { recording: { tables }, aside }: TargetContext,
   targets: readonly UndoTarget[],

@@ -24,7 +24,8 @@ export async function followParents(
       foreignKeys.push(await withPresentParent(primary, key, table, earlier, ddl));
     followed.push(withKeys(table, foreignKeys));
   }
-  // Change the recording only now, because this function is repeated after a failover.
+  // Change the recording only after the last query. This function runs again if a failover interrupts it, and
+  // must then start from the recorded names.
   tables.splice(0, tables.length, ...followed);
 }
 
@@ -55,7 +56,8 @@ async function withPresentParent(
   );
   if (dropped) return { ...key, parent: { schema: dropped.shape.schema, name: dropped.shape.name } };
   const { table: parent, nameOf } = traceNames(key.parent, time, ddl);
-  // After an online schema change, the parent is the table that has got the name.
+  // If another table has the parent's old name, as after an online schema change, that table is the parent
+  // now, so the key stays as it is.
   if (!isSameTable(parent, key.parent) && (await readShape(primary, key.parent))) return key;
   return { ...key, parent, parentColumns: key.parentColumns.map((name) => nameOf(name) ?? name) };
 }

@@ -1,4 +1,7 @@
-/** Tells how far the rows of an undo have come, from its GTIDs on the primary. */
+/**
+ * Works out which rows of an undo have been committed, from the undo's GTIDs on the primary. An undo commits
+ * its rows either in one transaction, or divided into several, which are called parts.
+ */
 import type { GtidSet } from '../mysql/gtid.ts';
 import { shownTable } from '../mysql/sql/catalog.ts';
 import type { OwnGtids } from './base/own-gtids.ts';
@@ -11,7 +14,7 @@ import { WRITE_SET_BYTES } from './merge/journal.ts';
 export type Progress =
   /** No row has been committed, and all are to be in one transaction. */
   | { readonly stage: 'whole' }
-  /** The rows are committed in `count` parts, of which an earlier run has committed the first `committed`. */
+  /** The rows are divided into `count` parts. Earlier runs have committed the first `committed` of them. */
   | { readonly stage: 'parts'; readonly count: number; readonly committed: number }
   /** An earlier run has committed all rows in one transaction. */
   | { readonly stage: 'finished' };
@@ -54,9 +57,9 @@ export interface DivisionContext {
 }
 
 /**
- * Divides the changes into parts, and returns how many of them are committed. If an earlier run has committed
- * parts, the division must be the same as in that run. Throws if no division is, or if a part exceeds the
- * group's transaction size limit.
+ * Divides the rows into parts, and returns how many there are and how many are committed. If an earlier run
+ * has committed parts, the rows must be divided exactly as in that run. Throws if that division cannot be
+ * reproduced, or if a part exceeds the group's transaction size limit.
  */
 export async function divide(journal: Journal, context: DivisionContext): Promise<Progress> {
   // The limit decides whether rows that depend on each other in a cycle are split over several parts. An
@@ -77,7 +80,11 @@ export async function divide(journal: Journal, context: DivisionContext): Promis
   return progress;
 }
 
-/** Tries the divisions in their order, and leaves the matching one's digest in `own`. */
+/**
+ * Tries each way to divide the rows, in order, until one matches the GTIDs of the parts that are committed.
+ * If no part is committed, the first way matches. It sets `own.division` to that division's digest, from
+ * which the parts get their GTIDs.
+ */
 export async function matchDivision(
   divisions: readonly (() => Promise<Division>)[],
   { own, executed, isFromLog }: Omit<DivisionContext, 'limit'>,

@@ -1,4 +1,7 @@
-/** Records the mistakes from the binary log alone, on an empty server on the Job's volume. */
+/**
+ * Finds the rows that the mistakes have changed in the binary log, without a restore. It stores their old and
+ * new values on an empty private mysqld on the Job's volume.
+ */
 import { join } from 'node:path';
 import type { UndoTable } from '../api/undo.ts';
 import type { BackupJobContext } from '../backup/job/context-and-shared-paths.ts';
@@ -24,21 +27,27 @@ export async function startEmptyServer({ settings }: Job, server: PrivateServer)
 export interface LogWay {
   readonly job: Job;
   readonly server: PrivateServer;
-  /** The result of `startEmptyServer`. */
+  /**
+   * The promise of `startEmptyServer`, which the caller has called early so that the server starts meanwhile.
+   */
   readonly starting: Promise<void> | undefined;
   readonly primary: Primary;
   readonly log: MistakeLog;
   readonly volumeBytes: number;
 }
 
-/** `mistakes` are in log order. Throws NeedsRestore or NeedsVolume if another Job has to do this. */
+/**
+ * Records the rows of `mistakes`, which must be in log order. Throws NeedsRestore if the log does not
+ * suffice, and NeedsVolume if the volume is too small. The plugin then starts another Job.
+ */
 export async function readAndRecord(
   { job, server, starting, primary, log, volumeBytes }: LogWay,
   mistakes: readonly Mistake[],
   excluded: readonly UndoTable[],
 ): Promise<Recording> {
   const schema = await primary.run((db) => readSchema(db, mistakes));
-  // Search the log only now, so that it shows any DDL that has led to these definitions.
+  // Refresh the log after reading the definitions, and not before. It then has every DDL statement that may
+  // have made them differ from those at the mistakes.
   await log.refresh();
   const need = needInSummaries(mistakes, log.ddl, schema.foreignKeys);
   if (need) throw new NeedsRestore(need);

@@ -20,7 +20,9 @@ import { recordMistakes } from './record/record-mistakes.ts';
 import { Recording } from './record/recording.ts';
 import { type RelayLogs, writeStretches } from './record/replay-in-steps.ts';
 
-/** `mistakes` are in log order. */
+/**
+ * Restores a copy, replays `mistakes` on it, and returns what they have changed. They must be in log order.
+ */
 export async function restoreAndRecord(
   context: BackupJobContext,
   server: PrivateServer,
@@ -47,7 +49,8 @@ export async function restoreAndRecord(
   await server.loadTimeZones();
   const db = new UndoSession(await server.connect(), 'target');
   const settings = join(at(SHARED.settings), 'dynamic.sql');
-  // The good transactions between two mistakes are replayed under the same settings as those before.
+  // Set the global variables that were saved with the backup, as the restore did for its replay. The other
+  // transactions between two mistakes are replayed too, and their results can depend on those variables.
   if (existsSync(settings))
     for (const statement of (await readFile(settings, 'utf8')).trim().split('\n')) await db.run(statement);
   const recording = await Recording.open(await Workspace.open(db, at('job'), job.say), excluded);

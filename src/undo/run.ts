@@ -125,7 +125,10 @@ export class UndoRun {
     return !from || (microsOf(from) ?? Number.POSITIVE_INFINITY) <= (microsOf(first?.time ?? '') ?? 0);
   }
 
-  /** Returns the plan if the transactions need neither their old rows nor an answer. */
+  /**
+   * Returns a plan without work if the undo has nothing to write: the transactions have changed nothing, are
+   * only renames, or have been undone already. Otherwise it returns undefined.
+   */
   #planWithoutWork({ mistakes, notes }: Classified): UndoPlan | undefined {
     const executed = this.primary.knownExecuted;
     const plan = (note: string, statements: readonly string[] = []): UndoPlan => ({

@@ -1,4 +1,10 @@
-/** Plans an undo from the recording of its mistakes, and carries the plan out. */
+/**
+ * Plans an undo from the recording of what its mistakes have changed, and carries the plan out.
+ *
+ * A merge (merge/merge.ts) computes the reverted rows on the Job's private server, and finds the conflicts
+ * with later writes. The rows are committed in one transaction, or in several that are called parts. Tables
+ * that have replaced dropped ones are kept aside under other names (apply/set-aside.ts).
+ */
 import type { UndoAnswer, UndoPlan, UndoResult } from '../api/undo.ts';
 import { Permanent } from '../errors.ts';
 import { quoteTable, shownTable } from '../mysql/sql/catalog.ts';
@@ -30,7 +36,10 @@ export interface UndoContext {
   readonly own: OwnGtids;
   readonly log: MistakeLog;
   readonly recording: Recording;
-  /** True if the recording is from the binary log, and so does not know which rows were orphans. */
+  /**
+   * True if the recording comes from the binary log and not from a restore. It then does not say which rows
+   * lacked their parents even before the mistakes.
+   */
   readonly isFromLog: boolean;
   /** True if another Job could restore the data from before the mistakes. */
   readonly canRestore: boolean;
@@ -51,7 +60,10 @@ export class Undo {
   /** The largest transaction that the group accepts, in bytes. */
   #limit = Number.POSITIVE_INFINITY;
 
-  /** The plan's merge, if one transaction commits all of it to tables that need no DDL first. */
+  /**
+   * The merge that was made for the plan, which `apply` can reuse if the rows have not changed since. It is
+   * kept only if a single transaction remains to be committed, and no dropped object has to be created.
+   */
   #planned: Merged | undefined;
 
   private constructor(context: UndoContext, { definitions, aside }: TargetContext, journal: Journal) {
@@ -83,7 +95,10 @@ export class Undo {
     });
   }
 
-  /** Merges without locks or writes. Throws NeedsRestore if the plan needs more than the log has. */
+  /**
+   * Returns the plan, for which it merges the rows without locking or writing anything on the primary. Throws
+   * NeedsRestore if the binary log does not suffice for it.
+   */
   async plan(): Promise<UndoPlan> {
     const { primary, own, isFromLog, canRestore } = this.#context;
     const { executed } = this.#definitions;
@@ -112,15 +127,15 @@ export class Undo {
     };
   }
 
-  /** Merges the parts that are yet to be committed, without locks. */
+  /** Merges the parts that are yet to be committed, without locks. Returns undefined if there are none. */
   async #mergeDue(): Promise<Merged | undefined> {
     const { primary, own } = this.#context;
     const journal = this.#journal;
     const due = dueParts(this.#progress);
     if (!due) return undefined;
-    // If an earlier run may have skipped conflicts, a parent may have stayed deleted while another row has
-    // its key. Its children must not be put back under that row. So merge the committed parts again, which
-    // marks such parents as blocked.
+    // If an earlier run may have skipped conflicts, a parent may have stayed deleted because another row has
+    // its key. Its children must not be put back under that other row. So merge the committed parts again,
+    // which marks such parents as conflicts, and lets the next merge find their children.
     if (own.hasBegun(this.#definitions.executed, 'skipping') && journal.foreignKeys.length > 0)
       await primary.run((db) => merge(journal, db, { first: 1, last: due.first - 1 }, false));
     const merged = await primary.run((db) => merge(journal, db, due, false));
@@ -128,11 +143,11 @@ export class Undo {
     return merged;
   }
 
-  /** Throws Permanent if the answer lacks a consent that the plan needs. */
+  /** Carries out the plan. Throws Permanent if the user's answer lacks a consent that the plan needs. */
   async apply(plan: UndoPlan, answer: UndoAnswer): Promise<UndoResult> {
     const { primary, recording, log } = this.#context;
     assertConsented(plan, answer);
-    // The user may have taken an hour to answer, so look again for what would have refused the plan.
+    // The user may have taken an hour to answer, so repeat the checks of the tables that `prepare` has made.
     await log.refresh();
     const parts = { recording, definitions: this.#definitions, aside: this.#aside, ddl: log.ddl };
     const targets = await primary.run((db) => findTargets(db, parts));
@@ -157,7 +172,8 @@ export class Undo {
     await this.#definitions.run(primary, 'triggers');
     await this.#aside.returnChildren(primary);
     await this.#definitions.run(primary, 'rename');
-    // The application has gone on writing to the new tables until now.
+    // The application could write to the tables that are kept aside until the rename above. Read the log
+    // again, so that the result has the time of the last write to each.
     const isRead =
       this.#aside.kept.length === 0 ||
       (await log.refresh().then(
@@ -190,8 +206,8 @@ export class Undo {
       await commit(own.gtid('whole', 1), { first: 1, last: 1 }).catch(async (error: unknown) => {
         // The size is only an estimate, so the group may still reject the transaction.
         if (![ER_RUN_HOOK, ER_WRITE_SET_EXCEEDS_LIMIT].includes(serverError(error) ?? 0)) throw error;
-        // A primary that is leaving its group gives the same error, perhaps for a commit that the others
-        // have.
+        // A primary that is leaving its group also gives ER_RUN_HOOK, even if the other members have
+        // committed the transaction. So check for its GTID before dividing the rows.
         if (own.hasBegun(await primary.executed(), 'whole')) return;
         if (!answer.splitsTransactions) throw new Permanent(NEEDS_SPLIT);
         await this.#divide();
@@ -200,7 +216,8 @@ export class Undo {
     if (progress.stage !== 'parts') return;
     if (answer.skipsConflicts && progress.count > 1)
       await primary.once(own.gtid('skipping', 1), commitNothing);
-    // The earlier run may have ended between a part and its barrier.
+    // An earlier run may have ended after it committed a part, and before the empty transaction that orders
+    // that part on the secondaries (apply/hold-parents.ts). So send that barrier now.
     if (progress.committed > 0 && this.#journal.foreignKeys.some(restricts)) await sendBarrier(primary, own);
     for (let part = progress.committed + 1; part <= progress.count; part += 1) {
       this.#journal.workspace.say(`transaction ${part} of ${progress.count}`);

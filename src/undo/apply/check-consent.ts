@@ -1,5 +1,6 @@
 /**
- * Checks that the user's answer has every consent that a plan needs. The plugin may be older than the Job.
+ * Checks that the user's answer has every consent that a plan needs. The Job cannot leave that to the kubectl
+ * plugin, which may be older and not know of every consent.
  */
 import type { KeptAside, UndoAnswer, UndoPlan } from '../../api/undo.ts';
 import { Permanent } from '../../errors.ts';
@@ -22,7 +23,10 @@ export function assertConsented({ tables, split, keptAside = [] }: UndoPlan, ans
     );
 }
 
-/** Throws Permanent if something would be kept aside to which the user has not consented. */
+/**
+ * Throws Permanent if `kept` has an entry that is not in `consented`. Both list the new tables and stored
+ * objects that the undo keeps aside, that is, renames or alters to make room for the old ones.
+ */
 export function assertNothingNew(kept: readonly KeptAside[], consented: readonly KeptAside[]): void {
   const added = kept.find(
     (one) =>

@@ -39,7 +39,10 @@ export async function assertUnaltered(
     );
 }
 
-/** Selects the values that live rows have in these columns, and that no merged row has. */
+/**
+ * Selects the values that the undo removes from these columns. They occur in `live`, the copy of the
+ * primary's rows, and not in `merged`, which has those rows as the undo should leave them.
+ */
 export function removedValues({ shape, live, merged }: WorkingTables, names: readonly string[]): Values {
   const columns = columnsNamed(shape, names);
   const select = sql`
@@ -49,8 +52,9 @@ export function removedValues({ shape, live, merged }: WorkingTables, names: rea
 }
 
 /**
- * Throws unless the primary now has exactly the merged rows under all keys that were read or written. JSON is
- * left out, because its copies may be inexact, and so are the columns that the merge has not read.
+ * Compares checksums after the rows have been sent, and throws CannotUndo unless the primary has exactly the
+ * rows of `merged` under all keys that the undo has read or written. JSON is left out, because its copies may
+ * be inexact, and so are the columns that the undo has not read.
  */
 export async function assertMerged(
   workspace: Workspace,
@@ -78,9 +82,9 @@ export async function assertMerged(
 }
 
 /**
- * Looks for children of the rows that the undo has just removed. The merge has found none, but its locks keep
- * new ones out only if they refer to the primary key. Throws Retryable, so that the next merge sees the
- * child.
+ * Throws Retryable if a row refers to values that the undo has just removed, so that the next attempt sees
+ * that child and reports a conflict. The constraint checks have found no such child, but a client may have
+ * inserted one since: the undo's row locks prevent that only for foreign keys to the primary key.
  */
 export async function assertNoOrphans(
   { workspace, tables, foreignKeys }: Journal,

@@ -1,4 +1,7 @@
-/** Commits the rows of some parts on the primary, in one transaction that first locks and merges them. */
+/**
+ * Commits one transaction of an undo on the primary. The transaction locks the affected rows, computes their
+ * reverted values (the merge, see merge/merge.ts), sends them, and checks the result.
+ */
 import type { OwnGtids } from '../base/own-gtids.ts';
 import type { Primary } from '../base/primary.ts';
 import type { Journal, PartRange } from '../merge/changes.ts';
@@ -16,8 +19,11 @@ export interface CommitContext {
 }
 
 /**
- * Does nothing if the GTID has been committed already. Throws NewConflicts unless `skipsConflicts`. `planned`
- * is the plan's merge of exactly these parts, if the working tables still hold it.
+ * Reverts the rows of `parts` (see merge/changes.ts) under this GTID, unless the GTID has been committed
+ * already. Throws NewConflicts if a row has a conflict and `skipsConflicts` is false.
+ *
+ * `planned` is the merge of exactly these parts that was made for the plan, if the working tables still hold
+ * its result. It is reused if the rows on the primary have not changed since.
  */
 export async function commitRows(
   { primary, own, journal }: CommitContext,
@@ -30,7 +36,8 @@ export async function commitRows(
   let unused = planned;
   await primary.transaction(gtid, async (db) => {
     await parents.beginAttempt();
-    // An attempt changes the working tables, so only the first one can use the plan's merge.
+    // This callback runs again after a transient error. Each attempt changes the working tables, so only the
+    // first one can use the plan's merge.
     const earlier = unused;
     unused = undefined;
     const merged =

@@ -19,18 +19,23 @@ import { isSameTable } from '../base/table-shape.ts';
 import type { DroppedColumn, DroppedTable, Recording } from '../record/recording.ts';
 import { accountOf, createStored, triggerOn } from './stored-objects.ts';
 
-/** A DDL statement of an undo. Its place in the list gives it its GTID. */
+/** A DDL statement of an undo. Its position in `Definitions.#statements` is the number of its GTID. */
 interface Statement {
-  /** The recorded object that it creates. */
+  /**
+   * The entry of the recording that the statement creates, such as a dropped table. It serves as an identity.
+   */
   readonly subject: object;
-  /** Absent for the statements that precede the rows. */
+  /** When the statement runs. It is absent for the statements that run before the undo sends its rows. */
   readonly stage?: Stage;
   readonly run: Work;
   /** What to run instead if the statement fails with one of these errors. */
   readonly fallbacks?: readonly { readonly errors: readonly number[]; readonly run: Work }[];
 }
 
-/** The statements that follow the rows run in these stages, in this order. */
+/**
+ * The stages that follow once the undo has sent its rows, in this order: the triggers are created, the tables
+ * get their real names, and the views, routines and events are created.
+ */
 type Stage = 'triggers' | 'rename' | 'objects';
 
 type Work = (primary: UndoSession) => Promise<unknown>;
@@ -52,8 +57,8 @@ export class Definitions {
   /** The primary's GTID set, which tells which statements have run. */
   executed: GtidSet = EMPTY;
   /**
-   * The `a TO b` clauses that move the new tables aside. They run in the same RENAME TABLE statement that
-   * gives the old tables their names back.
+   * The `a TO b` clauses that rename the tables which were created in place of the dropped ones
+   * (set-aside.ts). They run in the same RENAME TABLE statement that gives the old tables their names back.
    */
   asideRenames: readonly string[] = [];
   /** The recorded views, routines and events that the primary has as they were. */
@@ -85,7 +90,7 @@ export class Definitions {
         }),
       ),
       ...tables.flatMap((table) => this.#creation(table)),
-      // Neither algorithm keeps clients from writing.
+      // Add the columns with ALGORITHM = INSTANT, or else INPLACE. Neither keeps clients from writing.
       ...columns.toReversed().map(
         (subject): Statement => ({
           subject,
@@ -151,8 +156,8 @@ export class Definitions {
   }
 
   /**
-   * The statements that give a database its former defaults, and enable the events, which are created
-   * disabled.
+   * The statements that are printed for the user to run. They restore the former defaults of a database that
+   * somebody has created again, and enable the events, which the undo creates disabled.
    */
   get statementsForUser(): string[] {
     const { databases, enabledEvents } = this.#recording;
@@ -167,7 +172,10 @@ export class Definitions {
     ];
   }
 
-  /** Finds the dropped databases that exist again. The operator creates those of its specs within seconds. */
+  /**
+   * Finds the dropped databases that somebody else has created again. That is common, because the operator
+   * creates a missing database within seconds if a spec declares it.
+   */
   async findPresentDatabases(primary: UndoSession): Promise<void> {
     for (const database of this.#recording.databases) {
       const [[, statement] = []] = await primary
@@ -178,7 +186,10 @@ export class Definitions {
     }
   }
 
-  /** Runs the statements of a stage, or without one those that precede the rows. */
+  /**
+   * Runs the statements of a stage that have not run yet. Without `stage`, it runs those that must come
+   * before the undo sends its rows.
+   */
   async run(primary: Primary, stage?: Stage): Promise<void> {
     let due = [...this.#statements.entries()].filter(
       ([index, statement]) => !this.#hasRun(index) && statement.stage === stage,
@@ -227,8 +238,9 @@ export class Definitions {
   }
 
   /**
-   * Makes a foreign key refer to its parent's temporary name, if the parent is created too. MySQL 8.4 would
-   * not enforce a key whose parent first gets its name in the statement that has renamed the child.
+   * Returns a foreign key's definition with the temporary name of its parent, if the undo creates that parent
+   * too. With the parent's real name, MySQL 8.4 would not enforce the key afterwards, because one RENAME
+   * TABLE both renames the child and gives the parent that name.
    */
   #toTemporaryParent({ schema }: TableName, definition: Bytes): Bytes {
     const parent = parentIn(definition, schema);
@@ -236,7 +248,10 @@ export class Definitions {
     return isDropped ? withParent(definition, this.temporaryOf(parent)) : definition;
   }
 
-  /** Adds a column after the last of its predecessors that the table has. */
+  /**
+   * Adds a dropped column in its old place: after the nearest of the columns that preceded it and still
+   * exist.
+   */
   async #addColumn(
     db: UndoSession,
     { table, column, predecessors }: DroppedColumn,

@@ -13,23 +13,32 @@ export interface Replacement {
   /** The name with which it was created, or by which it has taken the place of an old table. */
   readonly firstName: TableName;
   readonly createdAt: string;
-  /** The old table whose name it got, if there was one. */
+  /** The dropped table whose name this table has or has had, if there is one. */
   readonly replaces: DroppedTable | undefined;
   /** False if somebody has given it another name already, which it then keeps. */
   readonly moves: boolean;
 }
 
-/** A table's name leaves room for the suffix of a constraint that MySQL names after it. */
+/**
+ * The maximum length of a name that `asideName` returns. It is below MySQL's 64 characters, because MySQL
+ * names a constraint after its table and adds a suffix such as `_ibfk_1`.
+ */
 const MAX_NAME_LENGTH = 52;
 
-/** Returns the name under which a table or stored object is kept. `prefix` is that of `OwnGtids`. */
+/**
+ * Returns the name to which a new table or stored object is renamed, to make room for the old one. `prefix`
+ * is `OwnGtids.prefix`, which identifies the undo.
+ */
 export function asideName(prefix: string, name: string): string {
   const whole = `${prefix}new_${name}`;
   if ([...whole].length <= MAX_NAME_LENGTH) return whole;
   return `${[...whole].slice(0, MAX_NAME_LENGTH - 9).join('')}_${hash('sha256', name, 'hex').slice(0, 8)}`;
 }
 
-/** Returns the tables that may exist, going by the log. */
+/**
+ * Returns the replacements that may exist according to the DDL in the binary log. The caller must check which
+ * of them the primary has.
+ */
 export function findReplacements(
   { tables, creations }: Pick<Recording, 'tables' | 'creations'>,
   ddl: readonly LoggedDdl[],

@@ -1,8 +1,11 @@
 /**
- * Keeps the secondaries from applying the deletion of a parent before the undo that has taken its children
- * away. A row that is sent without a check lacks its parent in its write set, by which the secondaries order
- * transactions. So a second session locks those parents until the undo has committed and has sent a barrier.
- * The barrier is an empty transaction: it has no write set, and so runs alone on every secondary.
+ * Keeps the secondaries from applying a client's DELETE of a parent row before they have applied the undo
+ * that removed its children or changed their references. That order would stop them with a foreign key error.
+ *
+ * Secondaries order transactions by their write sets, and a row that the undo sends without foreign key
+ * checks does not have its parent in the write set. So a second session locks those parents until the undo
+ * has committed and has sent a barrier. The barrier is an empty transaction: it has no write set, and so runs
+ * alone on every secondary.
  */
 import { isMissing } from '../../mysql/accounts/tenant-owners-table.ts';
 import { quoteTable } from '../../mysql/sql/catalog.ts';
@@ -20,9 +23,13 @@ import { tableNamed, type WorkingTables } from '../merge/working-tables.ts';
 import { restricts } from './send-rows.ts';
 
 /**
- * Selects the values of the foreign key `key` in the rows that the undo changes or removes. It leaves out the
- * parents on which the undo's own transaction has exclusive locks. Those are the rows of `parents` with a ROW
- * up to `lastExclusive`, which includes the negative ones that it has inserted.
+ * Selects the values that the foreign key `key` has on the primary in the rows of `table` that the undo
+ * changes or removes. They identify the parents to lock.
+ *
+ * It leaves out the parents on which the undo's own transaction has exclusive locks, because the second
+ * session would wait for those. They exist only if the undo changes the parent table too, which is then
+ * `parents`. In its copies of that table's rows, they have a ROW up to `lastExclusive`. That includes the
+ * rows that the undo inserts, whose ROW is negative.
  */
 export function formerParents(
   table: WorkingTables,
@@ -44,7 +51,7 @@ export function formerParents(
   return { columns, select };
 }
 
-/** The locks for one transaction of an undo, across its attempts. */
+/** Holds the locks on the parents for one transaction of an undo, which may take several attempts. */
 export class HeldParents implements Disposable {
   readonly #primary: Primary;
   readonly #journal: Journal;
@@ -64,8 +71,9 @@ export class HeldParents implements Disposable {
   }
 
   /**
-   * Locks the parents that the last attempt has found, before the undo locks their children. A client that
-   * keeps trying to delete one would otherwise get in between each time.
+   * Starts an attempt by locking the parents that the previous attempt has found, before the undo locks their
+   * children. Otherwise a client that keeps trying to delete one of them could get its lock first, and make
+   * every attempt fail.
    */
   async beginAttempt(): Promise<void> {
     this.#session.dispose();
@@ -73,7 +81,10 @@ export class HeldParents implements Disposable {
     await this.#lock();
   }
 
-  /** Locks the former parents of the rows of `leaving`. */
+  /**
+   * Locks the parents to which the changed rows referred before the undo. `leaving` are the tables in which a
+   * row was deleted, or lost its reference, without foreign key checks.
+   */
   async hold(leaving: readonly WorkingTables[], { lastExclusiveRows }: Merged): Promise<void> {
     const { workspace, tables, foreignKeys } = this.#journal;
     this.#queries = [];
@@ -93,7 +104,8 @@ export class HeldParents implements Disposable {
   async #lock(): Promise<void> {
     if (this.#queries.length === 0) return;
     this.#holder ??= await this.#primary.beginAnother(this.#session);
-    // A client that deletes a parent may already wait for the undo, and InnoDB cannot see that deadlock.
+    // Wait only briefly. A client that deletes a parent may hold its lock while it waits for the undo's lock
+    // on a child. InnoDB cannot see that deadlock, because the undo uses two sessions.
     await this.#holder.run('SET innodb_lock_wait_timeout = 1');
     for (const query of this.#queries)
       await this.#holder

@@ -1,7 +1,7 @@
 /**
- * Words what an undo leaves to the user: the constraints and indexes of a dropped column, and the counter of
- * a truncated table. The statements fit the table as it is now, and one that the rows would fail becomes a
- * note that says what to do first.
+ * Writes the statements and notes for what an undo leaves to the user: the constraints and indexes of a
+ * dropped column, and the AUTO_INCREMENT counter of a truncated table. The statements fit the table as it is
+ * now. If existing rows would make one fail, it is put in a note that says what to correct first.
  */
 import { quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
 import { serverError } from '../../mysql/sql/classify-errors.ts';
@@ -28,7 +28,7 @@ import type { Recording } from '../record/recording.ts';
 
 export interface Advice {
   readonly statements: string[];
-  /** Whole sentences. */
+  /** What the user must know or do first, in whole sentences. */
   readonly notes: string[];
 }
 
@@ -37,7 +37,10 @@ export interface Circumstances {
   readonly recording: Recording;
   readonly journal: Journal;
   readonly ddl: readonly LoggedDdl[];
-  /** False for a plan, when the primary lacks the columns and their values. */
+  /**
+   * True if the undo has done its work on the primary. If false, the advice is for a plan, and the primary
+   * may still lack the dropped columns and their values.
+   */
   readonly isApplied: boolean;
 }
 
@@ -86,7 +89,10 @@ async function adviseOnColumns(
   if (clauses.length > 0) statements.push(alter(before, clauses));
 }
 
-/** Returns the clauses for the keys that the rows allow, and adds a note for each of the others. */
+/**
+ * Returns the ALTER TABLE clauses that add the lost indexes and constraints again. If existing rows violate
+ * one of those, it adds a note to `notes` instead.
+ */
 async function adviseOnKeys(
   at: Circumstances,
   alteration: Alteration,
@@ -107,7 +113,10 @@ async function adviseOnKeys(
   return allowed;
 }
 
-/** Returns the clause that gives a dropped column its old definition, and a note that follows its name. */
+/**
+ * Returns the ALTER TABLE clause that gives a dropped column its old definition, or a note, or both. The note
+ * is the rest of a sentence that begins with the column's name.
+ */
 async function adviseOnColumn(
   at: Circumstances,
   alteration: Alteration,
@@ -119,7 +128,8 @@ async function adviseOnColumn(
   if (!now)
     return old.generated ? { clause: `ADD COLUMN ${old.line} ${positionOf(old, before, present)}` } : {};
   if (now.line === old.line) return {};
-  // The old definition could change the values that have been written since.
+  // If somebody else has added the column again, or it has another type now, advise no MODIFY COLUMN. The old
+  // definition could change the values that have been written since.
   if (
     traceTable(before, time, at.ddl).added.some(({ name }) => isSameName(name, old.name)) ||
     now.definition !== old.definition
@@ -174,7 +184,11 @@ const countRows = (primary: UndoSession, query: string): Promise<number> =>
     );
 const MISSING_ERRORS = [1049, 1054, 1146];
 
-/** Counts the rows that lack a value in a column. In a plan, it takes the merged rows for the live ones. */
+/**
+ * Counts the rows that have NULL in a column after the undo. For a plan, it predicts that number: it counts
+ * on the primary, subtracts the undo's copies of the present rows (`live`), and adds their reverted forms
+ * (`merged`).
+ */
 async function countNulls(
   { primary, journal, isApplied }: Circumstances,
   name: TableName,
@@ -200,7 +214,10 @@ async function countNulls(
   );
 }
 
-/** Rows that were written under a new table may lack their parent in the old one. */
+/**
+ * Returns a note for each foreign key with rows that have no parent in a table which the undo has brought
+ * back. Such rows may have been written while a new table had the parent's name.
+ */
 async function notesOnOrphans({ primary, recording, journal, ddl }: Circumstances): Promise<string[]> {
   const isOld = (table: TableName): boolean =>
     recording.tables.some(({ shape }) => isSameTable(shape, table));

@@ -1,5 +1,6 @@
 /**
- * Keeps aside the views, routines and events that the mistakes have created, unless they equal the old ones.
+ * Renames the views, routines and events that the mistakes have created or altered, to make room for the old
+ * ones. This is called keeping them aside. An object that equals the old one stays as it is.
  */
 import type { KeptAside } from '../../api/undo.ts';
 import { quoteTable } from '../../mysql/sql/catalog.ts';
@@ -20,7 +21,9 @@ const textOf = (object: StoredObject, name: string): string =>
   `${object.sqlMode} ${routineNamed(disabledText(object, object.statement), name)}`;
 
 export class NewObjects {
-  /** The next statements, as of the last `read`. */
+  /**
+   * The statements that must run next to keep the objects aside, as the last call of `read` has found them.
+   */
   statements: readonly Work[] = [];
   readonly #recording: Recording;
   readonly #definitions: Definitions;
@@ -72,7 +75,9 @@ const KINDS = {
 } as const;
 
 /**
- * A routine cannot be renamed. So it is copied, and is dropped only once an equal copy has been read back.
+ * Returns the next statements that give the object `live` the name `keptAs`. `copy` is the object that has
+ * that name already, if any. MySQL cannot rename a routine, so the first call copies it, and a later call
+ * drops the original once it is given an equal copy.
  */
 export function keepAside(live: StoredObject, copy: StoredObject | undefined, keptAs: string): Work[] {
   const [name, newName] = [quoteTable(live), quoteTable({ ...live, name: keptAs })];

@@ -1,7 +1,11 @@
 /**
- * Builds the statements that separate the new tables from the others, from a snapshot of the primary's
- * definitions. The caller runs them and takes a new snapshot, until that yields no more statements. This file
- * does no I/O.
+ * Builds the statements that detach the new tables from the rest of the schema. A new table is one that the
+ * mistakes have created, or that has replaced a dropped table. The dropped tables, which the undo brings
+ * back, are the old tables. The undo renames ("moves") each new table, unless somebody has renamed it
+ * already.
+ *
+ * The statements follow from a snapshot of the primary's definitions. The caller runs them and takes a new
+ * snapshot, until that yields no more statements. This file does no I/O.
  */
 import { hash } from 'node:crypto';
 import { quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
@@ -30,7 +34,7 @@ export interface NewTable extends Replacement {
 }
 
 export interface Snapshot {
-  /** The start of the names that the undo gives (`OwnGtids`). */
+  /** The prefix of every name that the undo gives to a table or constraint (`OwnGtids.prefix`). */
   readonly prefix: string;
   readonly dropped: readonly DroppedTable[];
   readonly present: readonly NewTable[];
@@ -43,7 +47,10 @@ export const freeName = (prefix: string, name: string): string =>
   `${prefix}${hash('sha256', name.toLowerCase(), 'hex').slice(0, 16)}`;
 
 export class NewTables {
-  /** The tables that are moved, and those that keep their names but are in the way of an old table. */
+  /**
+   * The new tables that the undo must change. These are the ones that it moves, and those that keep their
+   * names but have a constraint name, a trigger name or a child that an old table needs.
+   */
   readonly tables: readonly NewTable[];
   readonly #at: Snapshot;
 
@@ -59,8 +66,9 @@ export class NewTables {
   }
 
   /**
-   * Returns the dropped table to which a foreign key must refer after the undo. That applies only to a key
-   * whose parent has replaced the dropped table, and whose child is not itself one of the new tables.
+   * Returns the old table to which a foreign key must refer after the undo, or undefined if the key stays as
+   * it is. A key changes only if its parent has replaced an old table, and its child is not a new table. If
+   * that parent is not moved, the key must also have referred to the old table before the mistake.
    */
   oldParentOf({ child, parent, columns }: ForeignKey): TableShape | undefined {
     const { replaces, moves } = this.#newParentOf({ child, parent }) ?? {};
@@ -97,8 +105,9 @@ export class NewTables {
   }
 
   /**
-   * Frees the names of the old tables' constraints. It also drops the foreign keys from moved tables to live
-   * ones, which would restrict those, or let them cascade into the kept rows.
+   * Returns the statements that rename the new tables' constraints, so that the old tables can have those
+   * names. They also drop the foreign keys from moved tables to tables that stay in use. Such a key would
+   * restrict writes to its parent, or let them cascade into the moved table.
    */
   releaseConstraints(): Bytes[] {
     const isMoved = (table: TableName): boolean =>
@@ -121,7 +130,8 @@ export class NewTables {
   }
 
   /**
-   * Drops the triggers whose names an old table needs, and those of moved tables, which write to live ones.
+   * Returns the statements that drop the triggers whose names an old table needs. They also drop all triggers
+   * of moved tables, because those could write to tables that stay in use.
    */
   dropTriggers(): Bytes[] {
     return this.tables
@@ -130,9 +140,11 @@ export class NewTables {
   }
 
   /**
-   * Points the keys of another table at the old parents, whose rename they then follow. MySQL cannot drop and
-   * add a key of one name in one statement. So a key first gets a free name, and in the next statement its
-   * own again, which `realNames` has. Returns undefined if the table needs neither.
+   * Returns the next ALTER TABLE that points the foreign keys of `child` at the old tables, or undefined if
+   * none is needed. The keys refer to the old tables' temporary names, and follow when those are renamed.
+   *
+   * MySQL cannot drop and add a key of the same name in one statement. So a key first gets its new parent and
+   * the name from `freeName`. The next statement restores its own name, which it finds in `realNames`.
    */
   returnToOldParents(
     child: TableShape,
@@ -215,7 +227,7 @@ export class NewTables {
 
 /** True if a foreign key to these columns of the table `now` can also refer to those of `old`. */
 function fitsLike(old: TableShape, now: TableShape, names: readonly string[]): boolean {
-  // The columns of a foreign key can be strings of different lengths.
+  // Compare string columns only by collation, because a foreign key allows them to differ in length.
   const typesIn = (shape: TableShape): string =>
     `${columnsNamed(shape, names).map(({ definition, collation }) => collation ?? definition)}`;
   const isIndexed = keyLinesOf(old).some((line) => {

@@ -1,11 +1,13 @@
 /**
- * Sends the difference between the live and the merged rows to the primary, as row events. They fire no
- * trigger, and an update names only the columns that change.
+ * Sends the reverted rows to the primary as row events. These are the differences between two working tables:
+ * `live` has the rows as they are on the primary, and `merged` as the undo should leave them. Row events fire
+ * no trigger, and an update names only the columns that change.
  *
- * Most rows go without foreign key checks, so that no cascade reaches good rows. But only a checked row has
- * its parent in its write set, by which the secondaries order transactions. If a row leaves its parent
- * unchecked, they can apply a later DELETE of that parent first, and stop at error 1451. So such rows are
- * checked wherever that can fire no cascade. For the others, see hold-parents.ts.
+ * Most rows go without foreign key checks, so that no cascade reaches rows that the mistakes have not
+ * changed. But only a checked row has its parent in the write set, by which the secondaries order
+ * transactions. If a child is deleted or loses its reference without checks, a secondary can apply a later
+ * DELETE of the parent first, and stop at error 1451. So such rows are sent with checks wherever that can
+ * fire no cascade. For the others, see hold-parents.ts.
  */
 import { isSameValue, type RowChange, type RowImage, type RowKind } from '../../mysql/binlog/row-images.ts';
 import type { RowTarget } from '../../mysql/binlog/write-row-events.ts';
@@ -35,9 +37,15 @@ import {
   markHolders,
 } from './send-sql.ts';
 
-/** The number of rows that are encoded at once. They wait in a file, not in memory. */
+/**
+ * The number of rows that the private server turns into row images at once. The images wait in its binary log
+ * file, so the number does not affect this program's memory.
+ */
 const ENCODED_ROWS = 50_000;
-/** The number of generations of children that are deleted with checks before their parents. */
+/**
+ * The maximum number of rounds in which rows without children are deleted with foreign key checks. Each round
+ * can leave more parents without children. The rows that remain are deleted without checks.
+ */
 const MAX_GENERATIONS = 20;
 
 /**
@@ -104,11 +112,16 @@ class Sender {
     this.#restricted = this.#placesOf(this.#outgoing.filter(restricts).flatMap(({ columns }) => columns));
   }
 
-  /** Deletes, with checks, the rows to remove that no row refers to. Returns their number. */
+  /**
+   * Deletes the rows that the undo removes and to which no row refers, and returns their number. They are
+   * sent with foreign key checks, which can fire no cascade for them.
+   */
   async deleteChildless(): Promise<number> {
     const { db } = this.#journal.workspace;
     const { shape } = this.table;
-    // The row locks keep new children out only if they refer to the key.
+    // The undo locks rows by their primary key, which keeps clients from adding a child only if its foreign
+    // key refers to the primary key. With any other foreign key, a checked delete could cascade into a new
+    // child.
     const isByKey = ({ parentColumns }: ForeignKey): boolean =>
       `${namesOf(columnsNamed(shape, parentColumns))}` === `${namesOf(shape.key)}`;
     if (this.#outgoing.length === 0 || !this.#incoming.every(isByKey)) return 0;
@@ -118,7 +131,10 @@ class Sender {
     return count;
   }
 
-  /** `pending` has the tables whose rows have not been sent yet, including this one. */
+  /**
+   * Sends all rows of the table that `deleteChildless` has not. `pending` has the tables whose rows have not
+   * been sent yet, including this one.
+   */
   async sendRest(pending: ReadonlySet<WorkingTables>): Promise<void> {
     const { db } = this.#journal.workspace;
     await this.#list(listChanged(this.table));
@@ -131,7 +147,10 @@ class Sender {
     await this.#send('insert');
   }
 
-  /** Fills the table `different` anew, and returns the number of its rows. */
+  /**
+   * Creates the temporary table `different`, which lists the rows to send, and fills it with this INSERT.
+   * Returns the number of its rows.
+   */
   async #list(insert: string): Promise<number> {
     const { db } = this.#journal.workspace;
     await db.run('DROP TEMPORARY TABLE IF EXISTS different');
@@ -147,7 +166,8 @@ class Sender {
     const { db } = this.#journal.workspace;
     const { shape } = this.table;
     const steps = this.#journal.steps.flat().filter(({ table }) => table === this.table);
-    // A row that is put back may take over the ROW of a removed one, and is then sent as an update.
+    // True if the undo may give a value of this unique key to an existing row. Putting a row back counts too:
+    // if it replaces a removed row with the same primary key, it is sent as an update of that row.
     const mayMove = (key: readonly KeyPart[]): boolean =>
       steps.some((step) => step.kinds.has('putBack') || mayChange(step, namesOf(key)));
     for (const statement of shape.uniques.filter(mayMove).flatMap((key) => markHolders(this.table, key)))
@@ -160,8 +180,9 @@ class Sender {
   }
 
   /**
-   * Returns a test for the updates that leave a parent, and can be checked: the new parents are all there,
-   * and the row's children are not affected.
+   * Returns a function that tells whether to send an update with foreign key checks. That is so if the update
+   * changes a column of `#restricted` and the checks are harmless: its new parents are sure to exist, and it
+   * changes neither the primary key nor a column to which children refer.
    */
   async #updatesToCheck(pending: ReadonlySet<WorkingTables>): Promise<(change: RowChange) => boolean> {
     const { db } = this.#journal.workspace;
@@ -173,7 +194,8 @@ class Sender {
     const unready: string[] = [];
     for (const { parent, columns, parentColumns } of this.#outgoing) {
       const own = tableNamed([...pending], parent);
-      // While the parent is filled under another name, its own name stands for no table or for a wrong one.
+      // While the undo fills a dropped parent table under a temporary name, the parent's real name belongs to
+      // no table or to its replacement. A foreign key check would not look in the right table.
       const isAway = this.#journal.tables.some((one) => isSameTable(one.shape, parent) && !isInPlace(one));
       const doubts = [
         findOrphan(this.table, { columns }),
@@ -196,7 +218,10 @@ class Sender {
     return columnsNamed(shape, names).map((column) => shape.columns.indexOf(column));
   }
 
-  /** Sends the listed rows that need this kind of event. */
+  /**
+   * Sends the rows in `different` that need this kind of event. `isChecked` chooses the ones that are sent
+   * with foreign key checks.
+   */
   async #send(kind: RowKind, isChecked: (change: RowChange) => boolean = () => false): Promise<void> {
     const { workspace } = this.#journal;
     const { shape, encoder, location } = this.table;
@@ -224,7 +249,10 @@ class Sender {
 
 const isInPlace = ({ shape, location }: WorkingTables): boolean => location()?.name === shape.name;
 
-/** Returns the update from a live row to a merged one, or the delete of the live row. */
+/**
+ * Returns the update that turns the row `live` into `merged`, or its delete if `merged` is undefined. The
+ * before image has only the primary key, and the after image only the columns that change.
+ */
 function changeOf(key: readonly number[], live: RowImage, merged: RowImage | undefined): RowChange {
   const before = live.map((value, place) => (key.includes(place) ? value : undefined));
   const after = merged?.map((value, place) => (isSameValue(value, live[place]) ? undefined : value));

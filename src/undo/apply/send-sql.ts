@@ -1,6 +1,10 @@
 /**
- * Builds the statements that list and encode the rows to send. The temporary table `different` has the rows
- * in which `live` and `merged` differ. A row that is both deleted and inserted is replaced.
+ * Builds the statements that list the rows to send to the primary, and turn them into row images. They
+ * compare two working tables: `live` has the rows as they are on the primary, and `merged` as the undo should
+ * leave them.
+ *
+ * The temporary table `different` lists the rows in which the two differ. A row there is updated unless it
+ * has `is_deleted` or `is_inserted`. With both, it is deleted and then inserted again.
  */
 import type { RowKind } from '../../mysql/binlog/row-images.ts';
 import { all, areSame, copiesOf, listOf, matches } from '../base/column-sql.ts';
@@ -21,8 +25,9 @@ export const CREATE_DIFFERENT = `CREATE TEMPORARY TABLE different (place BIGINT 
 const INSERT = `INSERT INTO different (${ROW}, is_deleted, is_inserted)`;
 
 /**
- * Lists the rows to remove to which no row refers. The merge has copied all children in the undo's tables,
- * and has found none in others.
+ * Lists the rows that the undo removes and to which no row refers. It looks for children only in the copies
+ * of the tables that the undo changes. The constraint checks have copied all children from those tables, and
+ * have ruled out children in any other.
  */
 export function listChildless(
   { shape, live, merged }: WorkingTables,
@@ -54,7 +59,10 @@ export const listChanged = ({ shape, live, merged }: WorkingTables): string => s
 export const listNew = ({ merged }: WorkingTables): string =>
   `${INSERT} SELECT ${ROW}, FALSE, TRUE FROM ${merged} WHERE ${ROW} < 0`;
 
-/** Marks for replacement the updated rows that hold a unique value which another updated row gets. */
+/**
+ * Returns the statements that mark an updated row to be deleted and inserted again, if the undo gives its
+ * value of the unique key `key` to another updated row.
+ */
 export const markHolders = ({ live, merged }: WorkingTables, key: readonly KeyPart[]): string[] => [
   sql`
     CREATE TEMPORARY TABLE holders SELECT different.place FROM different
@@ -70,8 +78,8 @@ export const findInexactInsert = ({ live }: WorkingTables): string => sql`
   WHERE different.is_inserted AND live.${INEXACT} LIMIT 1`;
 
 /**
- * Selects 1 if sending a table inserts a row, or changes a row's values in these columns or in a unique key.
- * A parent that a child needs may then not exist until the table has been sent.
+ * Selects 1 if the undo inserts a row into this table, or changes a row's values in the columns `names` or in
+ * a unique key. A parent row that a child needs may then not exist until this table's rows have been sent.
  */
 export function findGainedValues({ shape, live, merged }: WorkingTables, names: readonly string[]): string {
   const fixed = columnsNamed(shape, [...names, ...shape.uniques.flatMap(namesOf)]);
@@ -80,12 +88,15 @@ export function findGainedValues({ shape, live, merged }: WorkingTables, names: 
     WHERE live.${ROW} IS NULL OR NOT ${areSame('live', 'merged', fixed)} LIMIT 1`;
 }
 
-/** Selects 1 if a row of the table was an orphan before its step. It may get that reference again. */
+/**
+ * Selects 1 if a row of the table lacked its parent under this foreign key even before the mistake. The undo
+ * may give it that reference back, which would fail a foreign key check.
+ */
 export const findOrphan = ({ number }: WorkingTables, key: Pick<ForeignKey, 'columns'>): string => sql`
   SELECT 1 FROM ${ORPHANS} STRAIGHT_JOIN changes ON changes.${ID} = ${ORPHANS}.${ID}
   WHERE ${ORPHANS}.columns = ${orphanKey(key)} AND changes.tbl = ${number} LIMIT 1`;
 
-/** The listed rows from the place `first` to `last` that need one kind of event. */
+/** The rows of `different` that need one kind of event, and whose `place` is from `first` to `last`. */
 export interface Batch {
   readonly kind: RowKind;
   readonly first: number;
@@ -104,7 +115,10 @@ const isInBatch = ({ kind, first, last }: Batch): string =>
 export const findListed = (batch: Batch): string =>
   `SELECT 1 FROM different WHERE ${isInBatch(batch)} LIMIT 1`;
 
-/** Returns an INSERT for each image that the batch's events need, whose rows MySQL then logs. */
+/**
+ * Returns the INSERTs that copy the batch's rows into the table `encoder`, so that the private server writes
+ * their images to its binary log. Updates need two INSERTs, for the before and the after images.
+ */
 export function encodeListed(table: WorkingTables, batch: Batch): string[] {
   const columns = plainColumns(table.shape);
   return EVENTS[batch.kind].sides.map(

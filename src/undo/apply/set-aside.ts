@@ -1,6 +1,7 @@
 /**
- * Makes room for the old tables and stored objects, and keeps what had replaced them. The new tables stay in
- * use until one RENAME TABLE exchanges all of them for the old ones (definitions.ts).
+ * Makes room for the old tables and stored objects, which the mistakes have dropped and the undo brings back.
+ * The new ones that have replaced them are not dropped but kept aside, under other names. The new tables stay
+ * in use until one RENAME TABLE exchanges all of them for the old ones (definitions.ts).
  *
  * The statements follow from the primary's present definitions, so a run that was interrupted needs no record
  * of how far it has come.
@@ -23,7 +24,10 @@ import { asideName, findReplacements } from './find-replacements.ts';
 import { NewObjects, type Work } from './new-objects.ts';
 import { freeName, type NewTable, NewTables } from './new-tables.ts';
 
-/** A foreign key or a routine takes two rounds of statements, and a further one finds nothing left. */
+/**
+ * The limit on how often `#run` reads the definitions and runs the statements that follow from them. Changing
+ * a foreign key or renaming a routine takes two rounds, and a third finds that nothing is left to do.
+ */
 const MAX_ROUNDS = 5;
 
 export class SetAside {
@@ -34,9 +38,11 @@ export class SetAside {
   readonly #own: OwnGtids;
   readonly #log: MistakeLog;
   readonly #objects: NewObjects;
-  /** The new tables that have yet to make room. */
+  /**
+   * The new tables that have yet to be kept aside. There are none once the old tables have their names back.
+   */
   #new = new NewTables({ prefix: '', dropped: [], present: [], foreignKeys: [] });
-  /** The new tables that `kept` has. */
+  /** The tables that `kept` describes, whether they have been kept aside yet or not. */
   #keptTables: readonly NewTable[] = [];
   #foreignKeys: readonly ForeignKey[] = [];
   /** Maps the temporary name that `freeName` gives a foreign key to the key's original name. */
@@ -109,8 +115,8 @@ export class SetAside {
     const found = isRenamed
       ? new NewTables({ prefix, dropped, foreignKeys: [], present }).tables
       : this.#new.tables;
-    // A table that is not renamed is found only while it has a trigger or constraint that is in the way of an
-    // old table. The undo may have removed those by now, so keep the tables that an earlier `read` has found.
+    // A new table that keeps its name is found only while it has a trigger or constraint that is in the way
+    // of an old table. The undo may have removed those by now, so also keep such tables from earlier calls.
     const earlier = this.#keptTables.filter(
       ({ table, moves }) => !moves && !found.some((one) => isSameTable(one.table, table)),
     );
@@ -123,12 +129,18 @@ export class SetAside {
     this.kept = [...this.#keptTables.map((one) => this.#describe(one)), ...(await this.#objects.read(db))];
   }
 
-  /** Call this before the old tables are created. */
+  /**
+   * Frees the constraint names that the old tables need, and drops the foreign keys from the tables that will
+   * be renamed to those that stay in use. Call this before the old tables are created.
+   */
   releaseConstraints(primary: Primary): Promise<void> {
     return this.#run(primary, async () => this.#new.releaseConstraints().map(executing));
   }
 
-  /** Call this when the old tables are full, and before they get their triggers. */
+  /**
+   * Drops the triggers of the new tables that will be renamed, and those whose names an old table needs. Call
+   * this when the old tables have all their rows, and before they get their triggers.
+   */
   dropTriggers(primary: Primary): Promise<void> {
     return this.#run(primary, async () => this.#new.dropTriggers().map(executing));
   }
@@ -154,7 +166,7 @@ export class SetAside {
     });
   }
 
-  /** Call this right before the old views, routines and events are created. */
+  /** Renames the new views, routines and events. Call this right before the old ones are created. */
   moveObjects(primary: Primary): Promise<void> {
     return this.#run(primary, async () => this.#objects.statements);
   }

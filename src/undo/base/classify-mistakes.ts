@@ -9,8 +9,8 @@ import { quoteName } from '../../mysql/sql/quote.ts';
 import { CannotUndo } from './session.ts';
 
 /**
- * The kinds of statement with which a dump or a migration tool builds a schema anew. They are accepted only
- * together with a table that was dropped and created again.
+ * The kinds of statement with which a dump or a migration tool builds a schema anew. An undo accepts them
+ * only if the transactions to undo also drop a table and create it again.
  */
 type RebuildKind = 'createTable' | 'alterNewTable' | 'dropTrigger' | 'storedObject' | 'database';
 
@@ -49,7 +49,11 @@ export const hasNoEffect = ({ changes }: Pick<HistoryEntry, 'changes'>): boolean
     alterations.every((one) => WITHOUT_EFFECT.test(one)),
   );
 
-/** `entries` are in log order. Throws CannotUndo if any is of a kind that cannot be undone. */
+/**
+ * Returns the transactions to undo as mistakes, each with its kind. It leaves out the operator's own
+ * transactions, and those without an effect. `entries` must be in log order. Throws CannotUndo if any is of a
+ * kind that cannot be undone.
+ */
 export function classify(entries: readonly HistoryEntry[]): Classified {
   const ambiguous = entries.find(({ isAmbiguous }) => isAmbiguous);
   if (ambiguous)
@@ -118,7 +122,10 @@ function replacesTable(entries: readonly HistoryEntry[]): boolean {
   return false;
 }
 
-/** `created` has the quoted names of the tables that earlier mistakes have created, and gets the new ones. */
+/**
+ * Returns the `RebuildKind` of a transaction with these changes, or undefined if it has none. `created` has
+ * the quoted names of the tables that earlier mistakes have created, and this function adds the new ones.
+ */
 function rebuildKindOf(changes: readonly Change[], created: Set<string>): RebuildKind | undefined {
   const [first] = changes;
   const { verb = '' } = first ?? {};

@@ -73,8 +73,10 @@ export const areSame = (one: string, other: string, columns: readonly Column[]):
   all(columns.map((column) => isSame(one, other, column)));
 
 /**
- * Like `isSame`, for a row that was copied from the primary and one from the restore. JSON is copied as text,
- * which loses the types of dates and decimals, and sometimes the last digit of a double.
+ * Like `isSame`, but for a row that was `copied` from the primary and a `restored` one, which was recorded
+ * from a restore or from the binary log. JSON is copied from the primary as text, which loses the types of
+ * dates and decimals, and sometimes the last digit of a double. So a copy also counts as the same if it
+ * equals the recorded value after such a round trip.
  */
 export const holds = (copied: string, restored: string, column: Column): string =>
   column.type === 'json'
@@ -89,7 +91,11 @@ export const hasInexactJson = (columns: readonly Column[]): string =>
       .map((column) => `NOT ${isSameJson(of('', column), reparsed(of('', column)))}`),
   );
 
-/** Returns the condition that two rows are equal as an index compares them. `theirs` pairs with `parts`. */
+/**
+ * Returns the condition that the rows `one` and `other` have equal values in a key, compared as an index
+ * does: by collation, and only up to a prefix length. `parts` are the key's columns in `one`, and `theirs`
+ * the corresponding columns in `other`.
+ */
 export const matches = (
   one: string,
   parts: readonly KeyPart[],

@@ -51,7 +51,7 @@ export function parentIn(line: Bytes, schema: string): TableName {
   return { schema: ownSchema ? nameIn(ownSchema) : schema, name: nameIn(name) };
 }
 
-/** Returns a foreign key for another parent, and optionally for other columns of it. */
+/** Returns a foreign key's line with another parent table, and with other referenced `columns` if given. */
 export function withParent(line: Bytes, parent: TableName, columns?: readonly string[]): Bytes {
   const [whole = '', start, , , , referenced] = FOREIGN_KEY.exec(line) ?? [];
   const list = columns ? bytesOf(`(${listOf('', named(columns))})`) : referenced;
@@ -70,8 +70,9 @@ export function replaceConstraints(
   pairs: readonly (readonly [old: Constraint, now: Constraint])[],
 ): Bytes {
   const columnLists = pairs.map(([{ body }]) => `${namesIn(FOREIGN_KEY.exec(body)?.[2] ?? '')}`);
-  // MySQL would build an index that it has made for a foreign key anew, under the key's new name. An index
-  // that was renamed counts as the user's own, and stays.
+  // If MySQL has created an index implicitly for a foreign key, it would build that index anew under the
+  // key's new name. Renaming the index to its own name prevents that, because it then counts as created by
+  // the user.
   const keptIndexes = keyLinesOf(shape).flatMap((line) => {
     const [, kind, name, columns = ''] = INDEX.exec(line) ?? [];
     return name && !kind && columnLists.includes(`${namesIn(columns)}`)

@@ -47,9 +47,15 @@ export class MistakeLog {
   /** True if the server ignores the letter case of tables' names, which DDL has as they were typed. */
   readonly #foldsCase: boolean;
   readonly #ddl = new Map<string, LoggedDdl>();
-  /** The commit time of the last good write to each table, by its quoted name. */
+  /**
+   * For each table by its quoted name, the commit time in microseconds of the last write that is neither a
+   * mistake nor part of this undo.
+   */
   readonly #writtenAt = new Map<string, number>();
-  /** For each transaction to undo, the part of the log that has it, and the transaction before it. */
+  /**
+   * By the GTID of each transaction to undo, `#parts` has the binary log file or archived segment that
+   * contains it, and `#predecessors` has the GTID that precedes it in the log.
+   */
   readonly #parts = new Map<string, LogPart>();
   readonly #predecessors = new Map<string, string>();
   /**
@@ -60,8 +66,9 @@ export class MistakeLog {
   #reading: { part: LogPart; first: string; last?: string; next?: string | undefined } | undefined;
   #searched = EMPTY;
   /**
-   * The commit time of this undo's RENAME TABLE, which has given the old tables their names back. A later
-   * write goes to an old table and not to the one that is kept aside, so `#writtenAt` leaves it out.
+   * The commit time of this undo's RENAME TABLE, which gives the dropped tables their names back and renames
+   * the tables that had replaced them. `#writtenAt` serves to report the last write to such a replacement, so
+   * it leaves out later writes, which go to the old table.
    */
   #exchangedAt = OPEN;
 
@@ -88,7 +95,10 @@ export class MistakeLog {
     });
   }
 
-  /** Returns the time of the last good write to a table of this name, if that came after the time `since`. */
+  /**
+   * Returns the time of the last write to a table of this name, if that came after the time `since`. The
+   * mistakes and the undo's own writes do not count.
+   */
   lastWriteTo(table: TableName, since: string): string | undefined {
     const time = this.#writtenAt.get(quoteTable(table)) ?? 0;
     return time > (microsOf(since) ?? 0) ? microTimestamp(time) : undefined;
@@ -137,7 +147,8 @@ export class MistakeLog {
       this.entries = transactions
         .toReversed()
         .map((entry) => ({ ...entry, changes: this.#folded(entry.changes) }));
-    // An ambiguous transaction is refused with a better reason than the gap that usually follows it.
+    // If a GTID may name two transactions, skip the check for gaps. A gap usually follows such a GTID, and
+    // `classify` refuses the GTID with a more helpful message.
     if (this.entries.some(({ isAmbiguous }) => isAmbiguous)) return;
     // A gap is a period of the binary log that the search could not read. Ignore one without an end time,
     // because it covers only the newest transactions, which a lagging member has not applied yet.

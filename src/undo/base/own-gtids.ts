@@ -1,6 +1,7 @@
 /**
- * Names the transactions of an undo. Their GTIDs follow from the request, and MySQL commits each GTID only
- * once. So the primary's GTID set is the whole record of progress, which every member and every backup has.
+ * Chooses the GTIDs of an undo's own transactions. They are derived from the request, and MySQL commits each
+ * GTID only once. So the primary's GTID set tells a repeated run how far the undo has come, and every member
+ * and every backup has that record.
  */
 import { hash } from 'node:crypto';
 import { type UndoRequest, undoIdOf } from '../../api/undo.ts';
@@ -8,23 +9,30 @@ import { undoUuid } from '../../mysql/group/undo-gtids.ts';
 import { formatGtidSet, type GtidSet, has } from '../../mysql/gtid.ts';
 
 /**
- * The series of transactions, each numbered from 1: DDL, all rows at once, and the rows in parts. The one
- * transaction of `skipping` is empty, and records that parts may have skipped conflicts. `aside` has the DDL
- * that makes room for old tables, and `barriers` the empty transactions that order an undo on the
- * secondaries.
+ * The series of an undo's transactions. Each has a UUID of its own, and is numbered from 1.
+ * - `definitions` has the DDL that creates the dropped objects again.
+ * - `whole` has one transaction, if all rows are reverted at once.
+ * - `parts` has the transactions ("parts") that revert the rows, if they are divided among several.
+ * - `skipping` has one empty transaction, which records that the parts may have skipped conflicts.
+ * - `aside` has the DDL that moves new tables and stored objects out of the way of the old ones.
+ * - `barriers` has the empty transactions that order an undo on the secondaries (apply/hold-parents.ts).
  */
 const SERIES = ['definitions', 'whole', 'parts', 'skipping', 'aside', 'barriers'] as const;
 export type Series = (typeof SERIES)[number];
 
 /**
- * The number of hex digits at the end of the parts' UUID that are a hash of `division`. The digits before
- * them are the same however the rows are divided into parts.
+ * The number of hex digits at the end of the UUID of the series `parts` that are a hash of
+ * `OwnGtids.division`. The digits before them do not depend on the division, so a run can recognize parts
+ * that an earlier run has divided in another way.
  */
 const DIVISION_DIGITS = 6;
 
 export class OwnGtids {
   readonly id: string;
-  /** Describes which rows are in which part. The parts of another division get another UUID. */
+  /**
+   * A digest of which rows are in which part. If the rows are divided differently, the parts get another
+   * UUID.
+   */
   division = '';
 
   constructor(request: UndoRequest) {
@@ -62,7 +70,10 @@ export class OwnGtids {
     return has(executed, this.#uuid(series), number);
   }
 
-  /** Returns the number of the last committed transaction of a series, or 0. Parts count by `division`. */
+  /**
+   * Returns the number of the last committed transaction of a series, or 0. For the series `parts`, only the
+   * transactions of the present `division` count.
+   */
   lastIn(executed: GtidSet, series: Series): number {
     return executed.get(this.#uuid(series))?.at(-1)?.[1] ?? 0;
   }

@@ -18,7 +18,10 @@ import { UndoSession } from './session.ts';
  * server, a killed statement, and a transaction that the group has rolled back.
  */
 const TRANSIENT_ERRORS = [1053, 1205, 1213, 1290, 1317, 1836, 3098, 3101, 3796];
-/** A client has just taken a unique value. A new attempt reports that as a conflict. */
+/**
+ * The error for a duplicate key. The work is repeated after it, because a client may just have taken a unique
+ * value, which the next attempt reports as a conflict.
+ */
 const ER_DUP_ENTRY = 1062;
 /** A hook of Group Replication has failed: the member has left the group, or the transaction is too large. */
 export const ER_RUN_HOOK = 3100;
@@ -73,7 +76,10 @@ export class Primary implements Disposable {
     return this.#executed;
   }
 
-  /** Runs `work`, which must commit exactly once, under this GTID, unless that has been committed already. */
+  /**
+   * Runs `work` with this GTID as `gtid_next`, unless the GTID has been committed already. `work` must commit
+   * exactly one transaction or DDL statement.
+   */
   async once(gtid: string, work: (session: UndoSession) => Promise<unknown>): Promise<void> {
     await this.run(async (session) => {
       // This statement waits while another session, such as that of an evicted pod, still owns the GTID.
@@ -149,7 +155,10 @@ export class Primary implements Disposable {
     return session;
   }
 
-  /** Closes the session, so that none is idle during long work elsewhere. The next call opens one. */
+  /**
+   * Closes the session, so that it does not sit idle during long work on the Job's private server. The next
+   * call of `run` opens a new one.
+   */
   close(): void {
     this.#session?.close();
     this.#session = undefined;

@@ -24,7 +24,7 @@ export const excludeAdvice = (table: TableName): string =>
 /** The binary log does not describe the mistakes in full. The message says why, as a clause. */
 export class NeedsRestore extends Permanent {}
 
-/** The Job's volume is too small for the working tables of these mistakes. */
+/** The Job's volume is too small for the copies of the rows of these mistakes. `bytes` is the size needed. */
 export class NeedsVolume extends Permanent {
   readonly bytes: number;
 
@@ -34,7 +34,10 @@ export class NeedsVolume extends Permanent {
   }
 }
 
-/** The size from which collected rows are sent. MySQL accepts statements of 64 MiB by default. */
+/**
+ * The size at which the queued rows are sent as one BINLOG statement. It is far below the 64 MiB that MySQL
+ * accepts by default.
+ */
 const STATEMENT_BYTES = 512 * 1024;
 
 export class UndoSession extends CopySession {
@@ -61,7 +64,10 @@ export class UndoSession extends CopySession {
     return this.number('SELECT ROW_COUNT()');
   }
 
-  /** Applies a row as a row event, at the latest with `sendRows`. `isChecked` turns foreign keys on. */
+  /**
+   * Queues a row change, to be applied as a row event. It may not be applied until `sendRows` is called.
+   * `isChecked` turns foreign key checks on for it.
+   */
   async queueRow(target: RowTarget, row: RowChange, isChecked = false): Promise<void> {
     if (this.#queued?.target !== target || this.#queued.isChecked !== isChecked) await this.#beginSending();
     this.#queued ??= { target, isChecked, statement: new RowStatement(target, isChecked) };

@@ -24,9 +24,12 @@ export interface TableShape extends TableName {
   readonly engine: string | undefined;
   readonly collation: string;
   readonly columns: readonly ShapedColumn[];
-  /** The unique key without NULL by which rows are found. It is empty if the table has none. */
+  /**
+   * The key by which an undo finds rows: the primary key, or else a unique key on NOT NULL columns. It is
+   * empty if the table has neither.
+   */
   readonly key: readonly KeyPart[];
-  /** All unique keys on plain columns, beginning with `key`. */
+  /** All unique keys except those with an expression as a key part, beginning with `key`. */
   readonly uniques: readonly (readonly KeyPart[])[];
   /** The expressions of the enforced CHECK constraints. */
   readonly checks: readonly string[];
@@ -78,7 +81,10 @@ export const isComputed = (column: ShapedColumn): boolean =>
     hasKeyword(column, keyword),
   );
 
-/** Returns the columns' definitions for a working table, in which no column changes by itself. */
+/**
+ * Returns the columns' definitions without AUTO_INCREMENT and ON UPDATE. They are for the tables that hold an
+ * undo's copies of rows, in which the server must not change a value by itself.
+ */
 export const passiveLines = ({ columns }: TableShape): Bytes[] =>
   columns.map(({ line }) =>
     lineWithout(line, String.raw`(?:AUTO_INCREMENT|ON UPDATE CURRENT_TIMESTAMP(?:\(\d\))?)`),
@@ -102,7 +108,7 @@ function obstacleIn({ engine, key }: TableShape): string | undefined {
 
 const CHECK = new RegExp(`^CONSTRAINT ${QUOTED_NAME} CHECK (\\(.*\\))$`, 's');
 
-/** Returns undefined if the server has no such table. */
+/** Reads a table's definition. Returns undefined if the server has no such table. */
 export async function readShape(db: UndoSession, table: TableName): Promise<TableShape | undefined> {
   const [found] = await listColumns(db, table.schema, [table.name]);
   if (!found) return undefined;

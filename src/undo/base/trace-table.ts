@@ -6,7 +6,10 @@ import { describeChange, tableOf } from './classify-mistakes.ts';
 import { CannotUndo, excludeAdvice } from './session.ts';
 import { isSameTable } from './table-shape.ts';
 
-/** A DDL statement from the first mistake on. The undo's own statements are not among them. */
+/**
+ * A DDL statement that the binary log has at or after the first mistake, and that is not the undo's own.
+ * `isMistake` is true if it is one of the transactions to undo.
+ */
 export interface LoggedDdl {
   readonly gtid: string;
   readonly time: string;
@@ -30,7 +33,7 @@ export interface Trace {
   /** The table's present name, or the one under which a later mistake has dropped it. */
   readonly table: TableName;
   readonly isDropped: boolean;
-  /** Returns the present name of a column, or undefined if a good statement has dropped it. */
+  /** Returns a column's present name, or undefined if a statement that is not a mistake has dropped it. */
   readonly nameOf: (column: string) => string | undefined;
   readonly added: readonly AddedColumn[];
 }
@@ -54,7 +57,8 @@ function* changesOf(
   ddl: readonly LoggedDdl[],
 ): Generator<[LoggedDdl, Change]> {
   let name = table;
-  // A mistake at that very time counts, because it may be the DROP of the table.
+  // Include a mistake that was committed exactly at `since`. The caller may pass the time of the mistaken
+  // DROP of this table, and must then learn that the table was dropped.
   const later = ddl.filter(({ time, isMistake }) => time > since || (time === since && isMistake));
   for (const statement of later)
     for (const change of statement.changes) {
@@ -77,7 +81,10 @@ export function followName(
   return trace.isDropped ? undefined : trace.table;
 }
 
-/** Like `traceNames`, but throws CannotUndo if a good statement has removed or replaced the table's rows. */
+/**
+ * Like `traceNames`, but throws CannotUndo if a statement that is not a mistake may have removed or replaced
+ * the table's rows, or has changed its columns in an unknown way.
+ */
 export function traceTable(table: TableName, since: string, ddl: readonly LoggedDdl[]): Trace {
   for (const [{ gtid, clauses, isMistake }, change] of changesOf(table, since, ddl)) {
     const isUnknown = clauses.some(

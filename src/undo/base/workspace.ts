@@ -1,4 +1,8 @@
-/** The database on the Job's private server in which an undo keeps its working tables. */
+/**
+ * Manages the workspace of an undo: a database on the Job's private server, which is a temporary mysqld in
+ * the Job's pod. Its tables are called working tables, and hold the copies of rows on which the undo
+ * computes.
+ */
 import { createReadStream } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -11,9 +15,15 @@ import { prepareTarget } from '../../seed/copy/session-variables.ts';
 import type { UndoSession } from './session.ts';
 
 export const WORKSPACE = 'mysql_operator_undo';
-/** The column that identifies a changed row in the tables of the mistake. */
+/**
+ * The column that numbers the recorded rows. A row's copies from before and after a mistake have the same ID,
+ * which is also its key in the table `changes` (merge/changes.ts).
+ */
 export const ID = '_undo_id';
-/** The column that identifies a row in the copies of live rows, even when its key changes. */
+/**
+ * The column that numbers the copies of the primary's present rows. A copy keeps its number while the
+ * mistakes are reverted in it, even if its primary key changes.
+ */
 export const ROW = '_undo_row';
 
 /**
@@ -63,7 +73,10 @@ export class Workspace {
     return workspace;
   }
 
-  /** Prepares a session of any server for the row events that an undo builds. */
+  /**
+   * Sends a session the private server's format description event. MySQL needs such an event before it
+   * accepts row events in a BINLOG statement. The session can be on any server.
+   */
   async announceFormat(session: UndoSession): Promise<void> {
     await session.run(this.#format);
     // A format description event leaves gtid_next undetermined, which fails the next statement.

@@ -1,6 +1,7 @@
 /**
- * Finds the value that a recorded row would have got in a column that was added after its step. That is the
- * default at the time of the ALTER TABLE, which a migration often changes or drops in its next statement.
+ * Finds the value that a row from the time of a mistake would have got in a column that was added later. That
+ * is the default at the time of the ALTER TABLE, which a migration often changes or drops in its next
+ * statement.
  */
 import { serverError } from '../../mysql/sql/classify-errors.ts';
 import { quoteText } from '../../mysql/sql/quote.ts';
@@ -14,7 +15,10 @@ export type AddedValue =
   | { readonly is: 'default' }
   /** Its default is still the same expression, which gives each row a value of its own. */
   | { readonly is: 'expression' }
-  /** The one row of the working table `table` has the value, in `column`. */
+  /**
+   * The ADD COLUMN has been repeated on `table`, a table on the Job's private server. Its only row has the
+   * value, in `column`.
+   */
   | { readonly is: 'replayed'; readonly table: string; readonly column: ShapedColumn }
   | { readonly is: 'unknown' };
 

@@ -1,4 +1,7 @@
-/** Finds the long columns that a merge need not read from the primary. */
+/**
+ * Finds the long columns that an undo need not read from the primary. They stay blank in its copies of the
+ * primary's rows, which saves copying large values.
+ */
 import {
   columnsNamed,
   type ForeignKey,
@@ -12,9 +15,9 @@ import type { WorkingTables } from './working-tables.ts';
 const isLong = ({ type }: ShapedColumn): boolean => /char$|text$|binary$|blob$|^json$/.test(type);
 
 /**
- * Returns the text, binary and JSON columns whose values can make no difference. `steps` are all steps of the
- * table. If they have only updated rows, the undo sends only the columns that they have changed, and compares
- * only those and the keys.
+ * Returns the text, binary and JSON columns whose values cannot affect the undo. `steps` describe everything
+ * that the mistakes have done to the table (see changes.ts). If the mistakes have only updated rows, the undo
+ * sends only the columns that they have changed, and compares only those and the keys.
  */
 export function findBlankColumns(
   { shape }: Pick<WorkingTables, 'shape'>,
@@ -22,7 +25,8 @@ export function findBlankColumns(
   foreignKeys: readonly ForeignKey[],
 ): ShapedColumn[] {
   const unique = shape.uniques.flatMap(namesOf);
-  // A row that gets another unique value may have to be deleted, and inserted again from its copy.
+  // The undo needs all columns of a row that it inserts or removes. It may also have to delete a row whose
+  // unique value changes, and insert it again from its copy.
   const needsWholeRows = steps.some(
     (step) => step.kinds.has('putBack') || step.kinds.has('remove') || mayChange(step, unique),
   );

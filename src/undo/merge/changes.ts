@@ -1,5 +1,10 @@
 /**
- * Defines the working table `changes`, which has a row for each row that a step has changed, and its types.
+ * Defines the table `changes` on the Job's private server, in which an undo lists its work, and the types
+ * that describe it. The other files of this folder use these terms:
+ * - A step is one mistaken DDL statement, or mistaken row changes that follow each other in the binary log.
+ * - A change is what one step has done to one row. `changes` has a row for each change.
+ * - A part is a set of changes that the undo reverts in one transaction. Parts are numbered from 1.
+ * - A merge (merge.ts) copies the affected rows from the primary, and reverts the changes in those copies.
  */
 import { sql } from '../base/sql.ts';
 import { columnsNamed, type ForeignKey, type ShapedColumn } from '../base/table-shape.ts';
@@ -7,16 +12,21 @@ import { ID, ROW, type Workspace } from '../base/workspace.ts';
 import type { WorkingTables } from './working-tables.ts';
 
 /**
- * - `kind` says what reverting the row takes, and `bytes` how much of the binary log that takes.
- * - `chain` is the ID of the newest change of the same row, and `part` the transaction that commits them all.
- * - ROW is the row in `merged`. It is negative for a row that the primary lacks.
- * - `state` is `reverted` if the merge has changed the row, `done` if there was nothing to change, and
- *   `blocked` if a conflict leaves it as it is.
- * - `foreign_key` is the index of the key that has caused the conflict, in `Journal.foreignKeys`.
- * - `columns` lists the positions of the conflicting columns, and `old_again` of those that a later write has
- *   given their old values.
+ * The statement that creates `changes`. The columns from ROW on hold the outcome of a merge.
+ * - `tbl` is the index of the row's table in `Journal.tables`.
+ * - `kind` says how the change is reverted, and `bytes` estimates the size of that in the binary log.
+ * - `chain` is the ID of the newest change of the same row. All changes of a row get the same `part`.
+ * - ROW identifies the row's copy in the table `merged` (working-tables.ts). It is negative for a row that
+ *   the primary lacks.
+ * - `state` is `reverted` if the merge has changed that copy, and `done` if there was nothing that it could
+ *   change. It is `blocked` if a conflict keeps the whole row as it is.
+ * - `conflict` is the reason why the row cannot be reverted. If that concerns only columns of an updated row,
+ *   `state` is `reverted` or `done`.
+ * - `foreign_key` is the index in `Journal.foreignKeys` of the key that has caused the conflict.
+ * - `columns` lists the positions of the conflicting columns, and `old_again` those of the columns to which a
+ *   later write has given their old values.
  *
- * In this row format, NULL takes as much room as a number. So a merge can update the rows in place.
+ * In the row format REDUNDANT, NULL takes as much room as a number, so a merge can update the rows in place.
  */
 export const CREATE_CHANGES = sql`
   CREATE TABLE changes (
@@ -28,14 +38,17 @@ export const CREATE_CHANGES = sql`
 
 export type ChangeKind = 'putBack' | 'remove' | 'change';
 
-/** The changes that one step has made to one table. */
+/** A summary of the changes that one step has made to one table. */
 export interface TableStep {
   readonly step: number;
   readonly table: WorkingTables;
-  /** The live columns that existed at the time, and those of them that an update has changed. */
+  /**
+   * `columns` are the table's present columns that already existed at the step, without the generated ones.
+   * `changed` are those of them that the step has changed in at least one row.
+   */
   readonly columns: readonly ShapedColumn[];
   readonly changed: readonly ShapedColumn[];
-  /** The columns that were added since, and that gave all rows of that time one known value. */
+  /** The columns that were added after the step, and that would have given all its rows one known value. */
   readonly filled: readonly ShapedColumn[];
   /** The columns that were added since, and whose values for those rows are unknown. */
   readonly unknown: readonly ShapedColumn[];
@@ -46,13 +59,16 @@ export interface Journal {
   readonly workspace: Workspace;
   readonly tables: readonly WorkingTables[];
   readonly foreignKeys: readonly ForeignKey[];
-  /** False if the rows were recorded from the log, which does not say which of them were orphans. */
+  /**
+   * True if the undo knows which rows were orphans before their step, that is, lacked the parent to which a
+   * foreign key refers. A restored copy shows that, but the binary log does not.
+   */
   readonly knowsOrphans: boolean;
-  /** The steps, newest first. */
+  /** The steps, newest first. Each has an entry for every table that it has changed. */
   readonly steps: readonly (readonly TableStep[])[];
 }
 
-/** The parts whose changes are merged together. */
+/** The numbers of the first and the last part that one merge covers. */
 export interface PartRange {
   readonly first: number;
   readonly last: number;
@@ -60,7 +76,7 @@ export interface PartRange {
 
 export const isInParts = ({ first, last }: PartRange): string => `changes.part BETWEEN ${first} AND ${last}`;
 
-/** True if reverting a step's updates may give a row other values in these columns. */
+/** True if reverting the step's updates may change a row's value in one of the columns `names`. */
 export const mayChange = ({ table, changed }: TableStep, names: readonly string[]): boolean =>
   columnsNamed(table.shape, names).some((column) =>
     column.generated ? changed.length > 0 : changed.includes(column),

@@ -1,4 +1,8 @@
-/** Judges the constraints on the result of all steps, and takes back the rows that would violate one. */
+/**
+ * Checks that the rows still meet their constraints once the mistakes are reverted in the undo's copies of
+ * them. A row that would violate one is blocked: it gets a conflict, and its copy gets the primary's values
+ * back. See changes.ts for the terms step and part.
+ */
 import type { TableName } from '../../mysql/sql/catalog.ts';
 import { CannotUndo } from '../base/session.ts';
 import { isSameTable, namesOf } from '../base/table-shape.ts';
@@ -8,19 +12,26 @@ import type { LiveRows, Values } from './live-rows.ts';
 import { tableNamed, type WorkingTables } from './working-tables.ts';
 
 export interface Check {
-  /** The statement that blocks the violating rows. */
+  /** The statement that marks the changes of the violating rows as blocked. */
   readonly block: string;
   readonly statements: ConstraintStatements;
-  /** True if the check's result depends on whether a row was an orphan before its step. */
+  /**
+   * True if the check may wrongly block a row that already lacked its parent before the mistake, unless the
+   * undo knows of those rows (`Journal.knowsOrphans`).
+   */
   readonly needsOrphans?: true;
 }
 
-/** Each round reads all changes, and may block only one more row. */
+/**
+ * The limit on how often the checks may block further rows, beyond once for each check. If each conflict
+ * causes the next, every pass over all changes blocks only one more row, which could take very long.
+ */
 const MAX_ROUNDS = 100;
 
 /**
- * A blocked row can make others violate a constraint, so the checks are repeated until they find none.
- * Resolves with true if a row was blocked by a check that has `needsOrphans`.
+ * Runs the checks, and blocks the rows that fail one. A blocked row can make others violate a constraint, so
+ * the checks are repeated until none blocks a row. Resolves with true if a row was blocked by a check that
+ * has `needsOrphans`.
  */
 export async function checkConstraints(
   journal: Journal,
@@ -49,14 +60,20 @@ export async function checkConstraints(
 
 type Reader = Pick<LiveRows, 'copy' | 'lookUp'>;
 
-/** Returns the checks that the steps can fail, and copies the further live rows on which they depend. */
+/**
+ * Returns the checks that reverting these steps could fail. It also copies from the primary the other rows
+ * that those checks read: parents, children, and rows with the same unique values.
+ */
 export async function listChecks(
   { tables, foreignKeys, knowsOrphans }: Pick<Journal, 'tables' | 'foreignKeys' | 'knowsOrphans'>,
   live: Reader,
   steps: readonly TableStep[],
   parts: PartRange,
 ): Promise<Check[]> {
-  /** Returns a working table that has the rows of a live table with these values. */
+  /**
+   * Copies the primary's rows of `table` that have these values in the columns `names`, and returns the name
+   * of the table that holds the copies.
+   */
   const rowsWith = async (table: TableName, names: readonly string[], values: Values): Promise<string> => {
     const own = tableNamed(tables, table);
     if (!own) return live.lookUp(table, names, values);
@@ -74,7 +91,8 @@ export async function listChecks(
     const takes = (names: readonly string[]): boolean =>
       own.some((step) => step.kinds.has('remove') || mayChange(step, names));
     for (const block of checksWithinTable(table, own, statements, { gives, takes })) add(block);
-    // The rows with the primary keys of the mistakes have been copied already.
+    // Skip the first unique key, which is the primary key. `merge` has already copied the rows that have its
+    // values.
     for (const names of shape.uniques.slice(1).map(namesOf).filter(gives))
       await rowsWith(shape, names, statements.newValues(names));
     for (const key of keys.filter((one) => isSameTable(one.child, shape) && gives(one.columns))) {
@@ -95,7 +113,10 @@ export async function listChecks(
   return checks;
 }
 
-/** `parents` is the working table with the parents, and `own` is their table if the undo changes it too. */
+/**
+ * Returns the checks that the rows of `table` have their parents under the foreign key `key`. `parents` names
+ * the table with the copies of the parent rows. `own` is set if the undo changes the parent table too.
+ */
 const checksOfChildren = (
   table: WorkingTables,
   statements: ConstraintStatements,
@@ -113,7 +134,10 @@ const checksOfChildren = (
   },
 ];
 
-/** `gives` and `takes` tell whether the steps may give rows values in some columns, or take theirs away. */
+/**
+ * Returns the statements for the checks that involve no other table. `gives` tells whether reverting the
+ * steps may give a row new values in the named columns, and `takes` whether a row may lose its values there.
+ */
 function checksWithinTable(
   { shape }: WorkingTables,
   steps: readonly TableStep[],

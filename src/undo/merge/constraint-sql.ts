@@ -1,8 +1,11 @@
 /**
- * Builds the statements that block the rows of one table whose final values would violate a constraint. The
- * primary is sent the rows without foreign key checks, because a cascade would reach good rows.
+ * Builds the statements that block the rows of one table whose reverted values would violate a constraint. To
+ * block a row is to record a conflict for it in the table `changes`, so that the undo leaves the row as it
+ * is. The undo checks foreign keys itself because it sends most rows without foreign key checks, so that no
+ * cascade reaches rows that the mistakes have not changed.
  *
- * In each statement, `live` is a row on the primary, and `merged` is that row with all steps reverted.
+ * In each statement, `live` is the copy of a row as it is on the primary, and `merged` is that row with all
+ * mistakes reverted. `old` is a row before a step. See changes.ts for the terms step and part.
  */
 import type { ConflictKind } from '../../api/undo.ts';
 import { all, areSame, copiesOf, hasValues, holds, listOf, matches } from '../base/column-sql.ts';
@@ -52,8 +55,9 @@ export class ConstraintStatements {
   }
 
   /**
-   * Returns the statements that remove a row to be put back from `merged`, and mark it as done, if a later
-   * write has inserted an equal row. With several steps, that shows only once all of them are reverted.
+   * Returns the statements that cancel putting a deleted row back if a later write has inserted an equal row.
+   * They mark its changes as `done`, and delete it from `merged`. If the table has several steps, the two
+   * rows may be equal only once all of them are reverted.
    */
   dropEqualRows(): string[] {
     const { shape, merged, number } = this.#table;
@@ -71,7 +75,10 @@ export class ConstraintStatements {
     ];
   }
 
-  /** Blocks the rows that these steps put back without a value for a column. */
+  /**
+   * Blocks the rows that these steps have deleted. The caller passes the steps for whose rows the value of a
+   * column that was added since is unknown.
+   */
   blockMissingValues(steps: readonly number[]): string {
     const { merged, number } = this.#table;
     return this.#block(
@@ -89,7 +96,10 @@ export class ConstraintStatements {
     );
   }
 
-  /** Of two rows that are put back with the same value, the one that was deleted last gets it. */
+  /**
+   * Blocks the rows that would get a value of the unique key `key` which another row has too. If two deleted
+   * rows would come back with the same value, the one that was deleted last gets it.
+   */
   blockDuplicates(key: readonly KeyPart[]): string {
     return this.#block(
       'duplicate',
@@ -101,8 +111,9 @@ export class ConstraintStatements {
   }
 
   /**
-   * Blocks the rows whose JSON could not be copied exactly and whose unique value goes to another row. Such a
-   * row would be deleted and inserted again from its copy, which would change its JSON.
+   * Blocks the rows whose JSON could not be copied exactly from the primary, and whose unique value the undo
+   * gives to another row. The undo would have to delete such a row and insert it again from its copy, which
+   * would change its JSON.
    */
   blockInexactJson(key: readonly KeyPart[]): string {
     return this.#block(
@@ -115,9 +126,11 @@ export class ConstraintStatements {
   }
 
   /**
-   * Blocks the rows that get a reference to a parent which the working table `parents` lacks. A row that had
-   * lacked that parent before the mistake comes back as it was. `pending` is the parents' table if a later
-   * part may put them back before clients can see it.
+   * Blocks the rows that would get a reference to a missing parent. `parents` names the table with the copies
+   * of the parent rows. A row that lacked that parent even before the mistake is not blocked.
+   *
+   * `pending` is the parent table if the undo is creating both tables, or their dropped columns, again. A
+   * parent that a later part will put back then counts as present.
    */
   blockOrphans(key: NumberedKey, parents: string, pending?: WorkingTables): string {
     const { before, merged } = this.#table;
@@ -147,10 +160,12 @@ export class ConstraintStatements {
   }
 
   /**
-   * Blocks the rows that would refer again to a parent whose own revert is blocked. Any row that has the
-   * referenced values now is a different parent. If the parent was changed in an older step than the child,
-   * the child is blocked only if it was an orphan at its own step, because it otherwise had another parent.
-   * `mayBeOrphan` treats every child as such an orphan.
+   * Blocks the rows that would refer again to a parent that is itself blocked, and so does not get its
+   * referenced values back. Any row that has those values now is a different parent.
+   *
+   * If the parent lost those values in an older step than the child's, the child referred to another parent
+   * at its own step, or to none. It is then blocked only if it had none, which the table ORPHANS records.
+   * `mayBeOrphan` assumes that of every child, for an undo that lacks this record.
    */
   blockChildrenOfBlocked(key: NumberedKey, parents: WorkingTables, mayBeOrphan = false): string {
     const wasOrphan = `EXISTS (SELECT 1 FROM ${ORPHANS} WHERE ${ORPHANS}.${ID} = changes.${ID} AND ${ORPHANS}.columns = ${orphanKey(key)})`;
@@ -177,10 +192,12 @@ export class ConstraintStatements {
   }
 
   /**
-   * Blocks the rows that would lose values to which a row of the working table `children` refers. `own` is
-   * the child table if the undo changes it too. Only the children that keep their present reference then
-   * count, because a child that gets its reference from the undo belongs to the row that gets those values
-   * back.
+   * Blocks the parent rows that would lose the values to which a child refers. `children` names the table
+   * with the copies of the child rows.
+   *
+   * `own` is set if the undo changes the child table too. Only the children that keep their present reference
+   * then count, because a child that gets its reference from the undo belongs to the row that gets those
+   * values back.
    */
   blockParents(key: NumberedKey, children: string, own?: WorkingTables): string {
     const keepsReference = own
@@ -197,7 +214,10 @@ export class ConstraintStatements {
     );
   }
 
-  /** Returns the rows that a constraint has blocked to their live values. */
+  /**
+   * Returns the statements that reset the rows which a constraint has blocked: in `merged`, they become as
+   * they are in `live` again.
+   */
   restoreBlocked(): string[] {
     const { shape, live, merged, number } = this.#table;
     const columns = plainColumns(shape);
@@ -223,13 +243,15 @@ export class ConstraintStatements {
       WHERE changes.tbl = ${this.#table.number} AND ${isInParts(this.#parts)} AND changes.state = 'reverted'`;
   }
 
-  /** Each merged row, with its live row if it has one. */
+  /** A FROM clause that joins each row of `merged` with its row in `live`, if the primary has that row. */
   get #gaining(): string {
     const { live, merged } = this.#table;
     return `${merged} AS merged LEFT JOIN ${live} AS live ON live.${ROW} = merged.${ROW}`;
   }
 
-  /** Each live row, with its merged row unless it is removed. */
+  /**
+   * A FROM clause that joins each row of `live` with its row in `merged`, unless the undo removes that row.
+   */
   get #losing(): string {
     const { live, merged } = this.#table;
     return `${live} AS live LEFT JOIN ${merged} AS merged ON merged.${ROW} = live.${ROW}`;

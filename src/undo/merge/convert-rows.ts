@@ -1,4 +1,7 @@
-/** Copies recorded rows into working tables that have the columns and types which their table has now. */
+/**
+ * Converts the rows that were recorded for a mistake to the columns and types that their table has now. It
+ * copies them into other tables on the Job's private server, and checks that no value has changed.
+ */
 import { shownTable } from '../../mysql/sql/catalog.ts';
 import { quoteName } from '../../mysql/sql/quote.ts';
 import { copyOf, isScalar, listOf, of } from '../base/column-sql.ts';
@@ -17,8 +20,8 @@ import type { RowCopies } from '../record/recording.ts';
 import { type AddedValue, findAddedValue } from './added-columns.ts';
 
 /**
- * A live column, and the column from which it gets its values. That one is in the table with the alias
- * `from`.
+ * A column of the present table (`now`), and the column from which it gets its values (`old`). `from` is the
+ * name or alias of the table that has `old`.
  */
 export interface ColumnPair {
   readonly from: string;
@@ -37,7 +40,11 @@ export const pairColumns = (
   );
 
 export interface AddedColumns {
-  /** See `TableStep`. A column whose default is an expression is in neither list. */
+  /**
+   * The columns that were added after the rows were recorded. `filled` are those that would have given all
+   * these rows one known value, and `unknown` those whose values are unknown. A column is in neither list if
+   * the server computes its values, by an expression as its default or by ON UPDATE.
+   */
   readonly filled: ShapedColumn[];
   readonly unknown: ShapedColumn[];
 }
@@ -68,7 +75,8 @@ export class RowConverter {
     for (const pair of replayed)
       if (await isLost(pair)) added.unknown.push(pair.now);
       else if (!hasKeyword(pair.now, 'ON UPDATE')) added.filled.push(pair.now);
-    // A generated value comes out differently if it depends on the writer's time zone or another setting.
+    // Check the stored generated columns too. Their values are computed anew in the copy, and come out
+    // differently if they depend on the time zone or another setting of the session that wrote the row.
     const generated = all.filter(({ old, now }) => old.generated === 'stored' && old.line === now.line);
     for (const pair of [...pairs.filter(({ old, now }) => old.line !== now.line), ...generated])
       if (await isLost(pair)) throw this.#refusal(pair, recorded.shape);
@@ -76,8 +84,9 @@ export class RowConverter {
   }
 
   /**
-   * Groups the columns that were added since the step by what is known of their values in the recorded rows.
-   * `replayed` has those whose value `findAddedValue` has stored in a working table.
+   * Groups the columns that were added after the rows were recorded by what is known of their values in those
+   * rows. `replayed` has the columns whose value `findAddedValue` has found by repeating the ADD COLUMN on a
+   * table with one row.
    */
   async #addedColumns(
     pairs: readonly ColumnPair[],

@@ -1,6 +1,8 @@
 /**
- * Divides the changes into parts, each of which can be committed by itself without breaking a constraint. The
- * result depends only on the mistakes and the tables' definitions, so that a later run finds the same parts.
+ * Divides the rows of an undo into parts. A part is one transaction, and can be committed after the parts
+ * before it without breaking a constraint. The result depends only on the mistakes and the tables'
+ * definitions, so that a run which resumes the undo finds the same parts. See changes.ts for the terms change
+ * and step.
  */
 import { ID } from '../base/workspace.ts';
 import type { Journal, TableStep } from './changes.ts';
@@ -18,8 +20,9 @@ import {
 } from './parts-sql.ts';
 
 /**
- * The longest sequence of dependent rows that is put in order. Rows that depend on a longer sequence, or on a
- * cycle, share one last part, unless `divide` finds that it may split them.
+ * The maximum length of a sequence of rows that are put in order because each must be reverted before the
+ * next, as a parent before its child. Rows that wait for a longer sequence, or for a cycle, share one last
+ * part, unless `divide` finds that it may split them.
  */
 const MAX_DEPTH = 100;
 
@@ -30,7 +33,8 @@ export interface Division {
 }
 
 /**
- * Sets `part` in `changes`. `limit` is the size in bytes of the largest transaction that the group accepts.
+ * Gives each row of the table `changes` the number of its part. `limit` is the size in bytes of the largest
+ * transaction that the group accepts.
  */
 export async function divideIntoParts(journal: Journal, limit: number): Promise<Division> {
   const { db, say } = journal.workspace;
@@ -39,16 +43,18 @@ export async function divideIntoParts(journal: Journal, limit: number): Promise<
   for (const [table, own] of Map.groupBy(steps, (step) => step.table))
     for (const statement of own.length > 1 ? linkChains(table, own) : []) await db.run(statement);
   const count = steps.length > 0 ? await divide(journal, steps, 0, limit) : 0;
-  // The digest includes the size of each step. Two members' logs can differ in which mistakes are adjacent
-  // and so form one step, and the same rows then have other IDs.
+  // The digest includes the number of changes in each step. Two members' logs can differ in which mistakes
+  // are adjacent and so form one step. The same rows then have other IDs, so the division is another one.
   const sizes =
     journal.steps.length > 1 ? await db.run('SELECT COUNT(*) FROM changes GROUP BY step ORDER BY step') : [];
   return { count, digest: [await digestOf(journal), ...sizes].join(' ') };
 }
 
 /**
- * Legacy (data of 4e1b551): That release divided each step by itself, so an undo of several steps that it
- * has begun is finished in those parts.
+ * Like `divideIntoParts`, but no part has changes of more than one step.
+ *
+ * Legacy (data of 4e1b551): That release divided each step by itself, so an undo of several steps that it has
+ * begun is finished in those parts.
  */
 export async function divideEachStep(journal: Journal): Promise<Division> {
   await journal.workspace.db.run(`UPDATE changes SET chain = ${ID}`);
@@ -73,7 +79,8 @@ async function divide(
     placed = await db.change(placeReadyChains(depth));
   const rest = await db.run(MEASURE_REST);
   const isTooLarge = rest.reduce((sum, [, bytes]) => sum + Number(bytes), 0) > limit / 2;
-  // The order of the rows does not matter to clients while they cannot see the tables.
+  // `rest` measures the rows that could not be put in order. If they exceed half the limit, they may be split
+  // in any order, but only if clients have lost their tables or columns to a DROP anyway.
   const splitsRest = isTooLarge && rest.every(([table]) => tables[Number(table)]?.isRecreated);
   if (splitsRest) await db.run(placeRest(MAX_DEPTH));
   await db.run(assignParts(previous + 1));

@@ -1,4 +1,8 @@
-/** Lists the rows that the mistakes have changed, in the table `changes` of the workspace. */
+/**
+ * Builds the journal of an undo from the recorded rows. It converts them to the tables' present columns, and
+ * lists each row that a step has changed in the table `changes`. See changes.ts for that table, and for the
+ * terms step and part.
+ */
 import { shownTable } from '../../mysql/sql/catalog.ts';
 import { any, loggedBytes } from '../base/column-sql.ts';
 import { CannotUndo, excludeAdvice } from '../base/session.ts';
@@ -93,8 +97,9 @@ async function listChanges(
 }
 
 /**
- * Selects the number of rows that exist both before and after their step, and then for each column whether it
- * differs in any of them. Only the IDs that meet the condition `range` count.
+ * Selects the number of rows that exist both before and after their step. For each of `columns`, it then
+ * selects 1 if the step has changed that column in any of them. Only the rows whose IDs meet the condition
+ * `range` count.
  */
 export const findChangedColumns = (
   { before, after }: WorkingTables,
@@ -106,8 +111,10 @@ export const findChangedColumns = (
   WHERE ${range}`;
 
 /**
- * Lists a step's rows of one kind. The estimate of their bytes decides the parts, and so their GTIDs. An undo
- * that an earlier release has begun cannot be resumed if it changes.
+ * Returns the INSERT that adds a step's changes of one kind to `changes`, each with an estimate of its size.
+ *
+ * The estimates decide which rows are in which part, and so decide the parts' GTIDs. If this formula changes,
+ * an undo in parts that an earlier release has begun can no longer be resumed.
  */
 export function insertChanges(
   { step, table, changed }: Pick<TableStep, 'step' | 'table' | 'changed'>,

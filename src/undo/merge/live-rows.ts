@@ -1,4 +1,7 @@
-/** Copies rows from the primary into the working tables, a batch at a time. */
+/**
+ * Copies the present ("live") rows from the primary into the undo's working tables on the Job's private
+ * server, a batch at a time. See working-tables.ts for those tables.
+ */
 import { isMissing } from '../../mysql/accounts/tenant-owners-table.ts';
 import { type Column, quoteTable, type TableName } from '../../mysql/sql/catalog.ts';
 import type { Rows } from '../../mysql/sql/queryable.ts';
@@ -67,8 +70,8 @@ export class LiveRows implements AsyncDisposable {
   readonly #found: string[] = [];
 
   /**
-   * With `noted`, the rows are read without locks, and the reads are noted there. Otherwise they stay locked
-   * until the session's transaction ends.
+   * If `noted` is given, the rows are read without locks, and each query is kept in `noted` so that it can be
+   * repeated with locks later. Otherwise the rows stay locked until the transaction of `primary` ends.
    */
   constructor(workspace: Workspace, primary: UndoSession, noted: NotedReads | undefined) {
     this.#workspace = workspace;
@@ -76,7 +79,10 @@ export class LiveRows implements AsyncDisposable {
     this.#noted = noted;
   }
 
-  /** Adds the rows with these values in the columns `names` to `live` and `merged`, unless they are there. */
+  /**
+   * Copies the primary's rows that have these values in the columns `names` into the working tables `live`
+   * and `merged`. It skips the rows that it has copied before.
+   */
   async copy(table: WorkingTables, names: readonly string[], values: Values, lock: Lock): Promise<void> {
     const { db } = this.#workspace;
     const { shape, live, merged, batchRows, blankColumns } = table;
@@ -91,13 +97,15 @@ export class LiveRows implements AsyncDisposable {
     const select = `${SELECT_BY_INDEX} ${columns.map((column) => textOfValue('', column))}, ${hasInexactJson(columns)}`;
     for await (const condition of conditionsFor(this.#workspace, values, names, batchRows)) {
       const from = `FROM ${quoteTable(location)} AS t WHERE ${condition}`;
-      // The rows may have grown since the mistake, or be parents and children of any size and number.
+      // Measure the rows first, to choose how many to read at once. They may have grown since the mistake,
+      // and parents and children can have any size and number.
       const [[total, largest, isInvalid] = []] = await this.#read(
         `${SELECT_BY_INDEX} COUNT(*), MAX(${loggedBytes('', columns)}), MAX(${hasInvalidText('', columns)}) ${from}`,
         lock,
       );
       if (Number(isInvalid)) throw new InvalidText(shape);
-      // The extra row saves a query: a whole batch of keys then leaves the page short, which ends the loop.
+      // A page that is not full ends the loop. With room for one extra row, a batch of keys that finds one
+      // row for each key needs no second query.
       const page = rowsInBatch(shape, Number(largest)) + 1;
       for (let offset = 0, isFull = Number(total) > 0; isFull; offset += page) {
         const rows = await this.#read(`${select} ${from} LIMIT ${page} OFFSET ${offset}`, lock);

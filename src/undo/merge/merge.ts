@@ -1,4 +1,8 @@
-/** Merges the reverse of the mistakes with the primary's present rows, in the workspace. */
+/**
+ * Computes the rows that an undo should leave. A merge copies the affected rows from the primary to the Job's
+ * private server, and reverts the mistakes in those copies while it keeps the later writes. It writes nothing
+ * to the primary. See changes.ts for the terms step and part, and working-tables.ts for the copies.
+ */
 import { shownTable } from '../../mysql/sql/catalog.ts';
 import { listOf, matches } from '../base/column-sql.ts';
 import type { UndoSession } from '../base/session.ts';
@@ -14,9 +18,12 @@ import { revertStep } from './revert-sql.ts';
 import type { WorkingTables } from './working-tables.ts';
 
 export interface Merged {
-  /** The tables that have changes in the parts. */
+  /** The tables in which the merged parts have changes. */
   readonly tables: readonly WorkingTables[];
-  /** For each of them, the last ROW that gets an exclusive lock when the rows are locked. */
+  /**
+   * For each of those tables, the highest ROW among the rows that are read FOR UPDATE if the merge takes
+   * locks. Rows with a higher ROW were copied afterwards to check constraints, and are read FOR SHARE.
+   */
   readonly lastExclusiveRows: ReadonlyMap<WorkingTables, number>;
   /**
    * True if a row was blocked because its foreign key finds no parent. That conflict is false if the row was
@@ -28,8 +35,9 @@ export interface Merged {
 }
 
 /**
- * Leaves the primary's rows in the `live` tables, the wanted rows in the `merged` ones, and each row's
- * outcome in `changes`. With `locks`, the rows are locked on the primary.
+ * Merges the changes of these parts. Afterwards, each table's `live` has the rows as they are on the primary,
+ * its `merged` has them as the undo should leave them, and `changes` has each change's outcome. With `locks`,
+ * the rows stay locked on the primary until the session's transaction ends.
  */
 export async function merge(
   journal: Journal,
@@ -72,7 +80,11 @@ async function clear({ workspace: { db }, tables }: Journal, parts: PartRange): 
       if (await db.number(`SELECT 1 FROM ${name} LIMIT 1`)) await db.run(`TRUNCATE ${name}`);
 }
 
-/** Selects the keys that the rows had after the steps, and then the other keys that they had before. */
+/**
+ * Returns the queries for the primary keys of the rows to copy from the primary. The first selects the keys
+ * that the rows had after the steps, and the second, if needed, those that they had before. Both leave out
+ * the keys that have been copied already.
+ */
 export function keysToRead(table: WorkingTables, steps: readonly TableStep[], parts: PartRange): Values[] {
   const { key } = table.shape;
   const columns = columnsNamed(table.shape, namesOf(key));

@@ -1,7 +1,8 @@
 /**
- * Keeps the queries that a merge has sent to the primary, each with a digest of its answer. A merge depends
- * on nothing else that can change. So if the same queries give the same answers under locks, the merge of
- * the plan still holds, and need not run again.
+ * Keeps the queries that a merge (merge.ts) has sent to the primary without locks, each with a digest of its
+ * answer. The plan of an undo comes from such a merge, which depends on nothing else that can change. So if
+ * the same queries give the same answers under locks, the undo can commit that merge's result without
+ * computing it again.
  */
 import { createHash } from 'node:crypto';
 import { isMissing } from '../../mysql/accounts/tenant-owners-table.ts';
@@ -9,7 +10,10 @@ import type { Rows } from '../../mysql/sql/queryable.ts';
 import { quoteText } from '../../mysql/sql/quote.ts';
 import type { UndoSession } from '../base/session.ts';
 
-/** The queries are kept in the workspace, because together they hold every key of the mistake. */
+/**
+ * The table of the queries, on the Job's private server. They are not kept in memory, because together they
+ * contain the key of every row that the mistakes have changed.
+ */
 const CREATE_READS =
   'CREATE TABLE noted_reads (place INT PRIMARY KEY, query LONGTEXT CHARACTER SET utf8mb4, digest CHAR(64))';
 
@@ -30,7 +34,7 @@ export class NotedReads {
     return new NotedReads(db);
   }
 
-  /** `lockingQuery` is the form of the query that locks its rows. */
+  /** Keeps a query and the digest of its answer. `lockingQuery` is the query with FOR UPDATE or FOR SHARE. */
   async note(lockingQuery: string, answer: Rows): Promise<void> {
     this.#count += 1;
     await this.#db.run(

@@ -1,8 +1,10 @@
 /**
- * Builds the statements that order the changes and give them their parts. All changes of one row form a
- * chain, which is committed as a whole. The working table `chains` has each chain's newest change as its ID.
- * `waits` has the pairs of chains of which the `later` one must not be reverted before the `earlier` one, and
- * `depths` the length of the longest such sequence that leads to a chain.
+ * Builds the statements that put the changes of an undo in order, and assign them to parts. A part is one
+ * transaction, and a change is what one step has done to one row (see changes.ts). All changes of one row
+ * form a chain, which is committed as a whole. The statements use three tables:
+ * - `chains` has a row for each chain. Its ID is that of the chain's newest change.
+ * - `waits` has the pairs of chains of which the `later` one must not be reverted before the `earlier` one.
+ * - `depths` has each chain's depth, which is the length of the longest sequence of chains that it waits for.
  */
 import { areSame, listOf, matches, of } from '../base/column-sql.ts';
 import { sql } from '../base/sql.ts';
@@ -11,7 +13,10 @@ import { ID } from '../base/workspace.ts';
 import type { TableStep } from './changes.ts';
 import { tableNamed, type WorkingTables } from './working-tables.ts';
 
-/** The size of a part. It is far below the smallest limit of a group, and keeps each part's locks brief. */
+/**
+ * The approximate size of a part. It is far below the smallest transaction size limit that a group has, and
+ * keeps each part's locks brief.
+ */
 export const PART_BYTES = 4 * 2 ** 20;
 
 export const CREATE_ORDER_TABLES = [
@@ -21,16 +26,21 @@ export const CREATE_ORDER_TABLES = [
 ];
 export const DROP_ORDER_TABLES = 'DROP TABLE chains, waits, depths';
 
-/** Selects the changes of some adjacent steps. */
+/** Returns the condition that a change belongs to these steps, which must be consecutive and newest first. */
 const isOfSteps = (steps: readonly TableStep[]): string =>
   `changes.tbl IN (${[...new Set(steps.map(({ table }) => table.number))].join(', ')}) AND changes.step BETWEEN ${steps.at(-1)?.step} AND ${steps[0]?.step}`;
 
-/** Links the changes of one table that concern the same key. `steps` are newest first. */
+/**
+ * Returns the statements that give all changes of the same row the same `chain`. They follow each row by its
+ * primary key through the table's `steps`, which must be newest first.
+ */
 export function linkChains(table: WorkingTables, steps: readonly TableStep[]): string[] {
   const { key } = table.shape;
   const recorded = (side: string, step: TableStep, kinds: string): string => sql`
     ${side} AS recorded ON recorded.${ID} = changes.${ID} AND ${isOfSteps([step])} AND changes.kind IN (${kinds})`;
-  // `heads` has each chain under the key that its row had before the steps that are linked so far.
+  // The temporary table `heads` maps a primary key to the chain of the row that had this key at the oldest
+  // step handled so far. `join` adds a step's changes to the chains that it finds there, and `advance` then
+  // enters the keys under which the next older step will find those rows.
   const join = (side: string, step: TableStep, kinds: string): string => sql`
     UPDATE changes STRAIGHT_JOIN ${recorded(side, step, kinds)}
       STRAIGHT_JOIN heads ON ${matches('heads', key, 'recorded')}
@@ -72,7 +82,7 @@ export function listWaits(steps: readonly TableStep[], foreignKeys: readonly For
     const [parent, child] = [tableNamed(tables, foreignKey.parent), tableNamed(tables, foreignKey.child)];
     if (!parent || !child) return [];
     const [referenced, referring] = [named(foreignKey.parentColumns), named(foreignKey.columns)];
-    // A parent comes back before its children, and goes after them.
+    // A parent must be put back before its children, and must be removed after them.
     return [
       insert([parent, 'before', referenced], [child, 'before', referring]),
       insert([child, 'after', referring], [parent, 'after', referenced]),
@@ -82,8 +92,9 @@ export function listWaits(steps: readonly TableStep[], foreignKeys: readonly For
 }
 
 /**
- * Selects each chain with the values that its row had in some columns before its changes, or after them. It
- * leaves out the values that the row has at the other end of the chain too.
+ * Selects each chain with the values that its row had in some columns before each of its changes, or after
+ * each, as `moment` says. It leaves out the values that the row also has at the opposite end of the chain. So
+ * `before` selects values that the undo gives back, and `after` values that it takes away.
  */
 function valuesOnlyAt([table, moment, parts]: Side, steps: readonly TableStep[]): string {
   const columns = columnsNamed(table.shape, namesOf(parts));
@@ -119,9 +130,9 @@ export const placeRest = (depth: number): string =>
   `INSERT INTO depths SELECT chains.${ID}, ${depth} FROM chains WHERE NOT ${hasDepth(`chains.${ID}`)}`;
 
 /**
- * Gives each chain that has a depth its part, in the order of depth, with about PART_BYTES in each part.
- * Within a depth, the highest keys come first, so that the first part raises the AUTO_INCREMENT counter of a
- * truncated table.
+ * Assigns each chain that has a depth to a part, in the order of depth, with about PART_BYTES in each part.
+ * Within a depth, the highest IDs come first. IDs follow the order of the primary key, so the first part
+ * raises the AUTO_INCREMENT counter of a truncated table above the rows that are yet to come back.
  */
 export const assignParts = (firstPart: number): string => sql`
   UPDATE (

@@ -1,4 +1,7 @@
-/** Writes the notes on what the user should check after a merge, because no conflict reports it. */
+/**
+ * Writes the notes on results of an undo that are not conflicts, but that the user should check. It reads the
+ * outcomes that a merge has left in the table `changes` (see changes.ts).
+ */
 import { isMissing } from '../../mysql/accounts/tenant-owners-table.ts';
 import { quoteTable, shownTable } from '../../mysql/sql/catalog.ts';
 import { shownName } from '../../mysql/sql/quote.ts';
@@ -12,7 +15,7 @@ import { conditionsFor, SELECT_BY_INDEX } from './live-rows.ts';
 import { rowCount } from './report-outcomes.ts';
 import { tableNamed, type WorkingTables } from './working-tables.ts';
 
-/** Returns whole sentences. It reads the primary without locks. */
+/** Returns the notes for these parts of the undo, as whole sentences. It reads the primary without locks. */
 export async function listDoubts(
   journal: Journal,
   primary: UndoSession,

@@ -1,4 +1,7 @@
-/** Reports the outcomes of a merge: counts for everyone, and the conflicting rows for who may read them. */
+/**
+ * Reports the outcomes that a merge has left in the table `changes` (see changes.ts). The counts go to the
+ * Job's log. The conflicting rows hold data, so they go to a file that only authorized users can fetch.
+ */
 import { open, rename } from 'node:fs/promises';
 import type { ConflictKind, ConflictRow, TableCounts } from '../../api/undo.ts';
 import { type Column, shownTable } from '../../mysql/sql/catalog.ts';
@@ -12,8 +15,11 @@ import { isInParts, type Journal, type PartRange } from './changes.ts';
 import type { WorkingTables } from './working-tables.ts';
 
 /**
- * Counts rows, and not changes: a row that one mistake has inserted and a later one has deleted needs no
- * work. ROW identifies a row only within the merge of one part.
+ * Selects, for each table, how many rows the undo removes (`gained` is -1), updates (0) and puts back (1),
+ * and how many of those also have a conflict.
+ *
+ * It counts rows and not changes, because a row that one mistake has inserted and a later one has deleted
+ * needs no work. It groups by `part` too, because each part that is merged by itself numbers ROW anew.
  */
 export const countRevertedRows = (parts: PartRange): string => sql`
   SELECT tbl, gained, COUNT(*), SUM(has_conflict) FROM (
@@ -106,8 +112,8 @@ function readable(alias: string, column: Column): string {
 }
 
 /**
- * Selects the next batch of conflicts after the ID `last`. The key is the one under which the row is found
- * now, unless the row has been deleted.
+ * Selects the next batch of conflicts after the ID `last`, each with the row's key and its old values. The
+ * key is the one that the mistake gave the row, or the old one if the mistake deleted the row.
  */
 export function listConflicts(table: WorkingTables, parts: PartRange, last: string): string {
   const { number, shape, before, after, batchRows } = table;

@@ -1,10 +1,11 @@
 /**
- * Builds the statements that revert one step in the working copy of one table, whatever its constraints say.
- * A column is reverted if it still has the mistake's value, is left alone if it has the old value, and is a
- * conflict otherwise.
+ * Builds the statements that revert one step in the undo's copy of one table's rows, without regard to
+ * constraints. A step is one mistaken DDL statement, or consecutive mistaken row changes. A column is
+ * reverted if it still has the mistake's value, is left alone if it has the old value, and is a conflict
+ * otherwise. The statements record each outcome in the table `changes`, whose columns changes.ts explains.
  *
  * In each statement, `old` is a row before the step, `mistaken` is that row after the step, `live` is the row
- * on the primary, and `merged` is the live row with the later steps reverted.
+ * on the primary, and `merged` is the live row with the newer steps reverted.
  */
 import { all, any, copiesOf, copyOf, holds, isSame, listOf, matches, of } from '../base/column-sql.ts';
 import { sql } from '../base/sql.ts';
@@ -56,7 +57,10 @@ export class StepStatements {
     this.#parts = parts;
   }
 
-  /** Decides for each inserted row whether it is removed. It is only if no later write has changed it. */
+  /**
+   * Decides for each row that the step has inserted whether the undo removes it. A row that a later write has
+   * changed stays, and has a conflict.
+   */
   decideRemovals(): string {
     const { table, columns, filled } = this.#step;
     const known = [...columns, ...filled];
@@ -98,14 +102,15 @@ export class StepStatements {
     return this.#markEqualRows(`${this.#is('change')} AND changes.conflict = 'deleted'`);
   }
 
-  /** A deleted row needs no work if a later write has inserted an equal one. */
+  /** Marks each row that the step has deleted as `done` if a later write has inserted an equal row. */
   findRowsThatAreBack(): string {
     return this.#markEqualRows(this.#is('putBack'));
   }
 
   /**
-   * Replaces inexact copies of JSON with the recorded values, where no later write has changed them. Such a
-   * row can then be inserted anew.
+   * Replaces the JSON values that could not be copied exactly from the primary with the exact ones in
+   * `mistaken`, if no later write has changed them. The undo can then delete such a row and insert it again,
+   * if it has to, without altering its JSON.
    */
   adoptExactJson(): string[] {
     const { shape, after, live, merged, blankColumns } = this.#step.table;
@@ -141,7 +146,8 @@ export class StepStatements {
   }
 
   /**
-   * All columns change at once, because a generated column may not be computable from a mix of old and new.
+   * Gives the old value back to each column that still has the mistake's value. One statement changes all
+   * columns, because a generated column may not be computable from a mix of old and new values.
    */
   revertColumns(): string {
     const { table, changed } = this.#step;
@@ -159,9 +165,9 @@ export class StepStatements {
   }
 
   /**
-   * Marks the remaining deleted rows to be put back, and gives each its ROW. If the undo removes a live row
-   * with the same key, as after REPLACE, the deleted row takes over that ROW. Otherwise it gets its negated
-   * ID.
+   * Marks the other rows that the step has deleted to be put back, and gives each the ROW that will identify
+   * it in `merged`. If the undo removes a live row with the same key, as after REPLACE, the deleted row takes
+   * over that row's ROW. Otherwise its ROW is its negated ID.
    */
   decidePutBacks(): string {
     const { shape, before, live, merged } = this.#step.table;
@@ -186,8 +192,9 @@ export class StepStatements {
   }
 
   /**
-   * Sets DISPLACED on each merged row that has the same key as a row which this step has reverted. When the
-   * older steps are reverted next, they then find only the reverted row under that key.
+   * Sets DISPLACED on each row of `merged` whose key the revert of this step has given to another row as
+   * well. The older steps, which are reverted next, ignore displaced rows, and so find only the reverted row
+   * under that key.
    */
   displaceRivals(): string {
     const { shape, merged } = this.#step.table;

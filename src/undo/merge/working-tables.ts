@@ -1,6 +1,7 @@
 /**
- * Defines the working tables for one live table. They all have that table's present columns. Its unique keys
- * are not enforced in them, except for its primary key in `live`.
+ * Defines the working tables that an undo creates on the Job's private server for one table of the primary.
+ * They all have that table's present columns. Its unique keys are not enforced in them, except for its
+ * primary key in `live`. See changes.ts for the terms step, part and merge.
  */
 import { shownTable, type TableName } from '../../mysql/sql/catalog.ts';
 import { bytesOf } from '../../seed/copy/raw-bytes-session.ts';
@@ -18,7 +19,10 @@ import type { Trace } from '../base/trace-table.ts';
 import { ID, ROW, type Workspace } from '../base/workspace.ts';
 import type { RecordedRows } from '../record/recording.ts';
 
-/** A table as the undo will write to it, which may be only after it has been created or altered. */
+/**
+ * A table of the primary that the undo writes to. `shape` is its definition at the time of those writes, so
+ * it includes what the undo has yet to create: the table itself, or its dropped columns.
+ */
 export interface UndoTarget {
   readonly shape: TableShape;
   /** The table's name on the primary at this moment, or undefined if it has not been created yet. */
@@ -26,11 +30,14 @@ export interface UndoTarget {
   /** The names of the columns that have not been added yet. */
   readonly absentColumns: () => readonly string[];
   /**
-   * True if the mistakes have dropped the table, or have done nothing to it but drop columns. Such rows are
-   * committed in parts without the user's consent, because the table or the columns were missing anyway.
+   * True if the mistakes have dropped the table, or have done nothing to it but drop columns. The undo may
+   * commit such a table's rows in several transactions without the user's consent, because clients were
+   * without the table or the columns anyway.
    */
   readonly isRecreated: boolean;
-  /** The recorded rows of each step, oldest first, with what DDL has done to the table since. */
+  /**
+   * The rows that were recorded for each step, oldest step first, with what DDL has done to the table since.
+   */
   readonly recorded: readonly RecordedStep[];
 }
 
@@ -43,25 +50,33 @@ export interface RecordedStep extends Pick<RecordedRows, 'step' | 'before' | 'af
 export const INEXACT = '_undo_inexact';
 
 /**
- * The column of `merged` that marks a row whose key the undo has given to another row. The earlier mistakes
- * were made to that other row.
+ * The column of `merged` that marks a row whose key the undo has given to another row. The older steps have
+ * changed that other row, so they must not find this one under the key.
  */
 export const DISPLACED = '_undo_displaced';
 
 export interface WorkingTables extends UndoTarget {
   readonly number: number;
-  /** The changed rows before and after their step, by ID. */
+  /**
+   * The names of the tables with the changed rows as they were before and after their step. Their key is ID.
+   */
   readonly before: string;
   readonly after: string;
-  /** The rows as they were read from the primary, by ROW. */
+  /** The name of the table with the rows as they were read from the primary. Its key is ROW. */
   readonly live: string;
-  /** The same rows with the steps reverted so far. */
+  /** The name of the table that starts as a copy of `live`, and in which the merge reverts the steps. */
   readonly merged: string;
-  /** A table with exactly the live columns, through which rows become row events. */
+  /**
+   * The name of a table with exactly the columns of `shape`. The undo inserts rows into it so that the
+   * private server logs them, and sends those row images to the primary.
+   */
   readonly encoder: string;
   /** The number of rows to handle in one statement, so that it takes a few MiB. */
   batchRows: number;
-  /** The columns that have an empty value in `live` and `merged`, because the merge does not need them. */
+  /**
+   * The long columns that are not read from the primary, because they cannot affect the undo. They have an
+   * empty value in `live` and `merged`.
+   */
   blankColumns: readonly ShapedColumn[];
 }
 
@@ -116,7 +131,10 @@ export const tableNamed = (tables: readonly WorkingTables[], name: TableName): W
   tables.find(({ shape }) => isSameTable(shape, name));
 
 const BATCH = { bytes: 2 * 2 ** 20, rows: 2_000 };
-/** The program holds a row several times over, as hexadecimal text. */
+/**
+ * The size of the largest row that an undo accepts. The limit bounds memory, because the program holds
+ * several copies of a row, as hexadecimal text.
+ */
 const MAX_ROW_BYTES = 16 * 2 ** 20;
 
 /** Returns how many rows one statement handles. Throws CannotUndo if even one is too large. */

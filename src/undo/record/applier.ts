@@ -1,6 +1,7 @@
 /**
- * Applies relay logs on the restored copy. It gets past a failed transaction in the same ways as a restore
- * (src/mysql/scripts/job/replay-errors.sh): with one worker, and then with its deletes rewritten.
+ * Applies relay logs on the copy of the data that the Job has restored. If a transaction fails, it tries the
+ * same remedies as a restore (src/mysql/scripts/job/replay-errors.sh). It first switches to a single applier
+ * worker, and then rewrites a joined DELETE of parents and their children (src/mysql/joined-deletes).
  */
 import { createWriteStream } from 'node:fs';
 import { mkdir, open, rename, rm, writeFile } from 'node:fs/promises';
@@ -13,7 +14,10 @@ import { Rewrite } from '../../mysql/joined-deletes/rewrite.ts';
 import { quoteText } from '../../mysql/sql/quote.ts';
 import { CannotUndo, type UndoSession } from '../base/session.ts';
 
-/** The transactions that may need rewriting, by GTID, each with the path of its relay log. */
+/**
+ * The transactions that may have a joined DELETE and so may need rewriting, by GTID. Each has the path of its
+ * relay log.
+ */
 export type Candidates = Map<string, Candidate & { readonly path: string }>;
 
 /** A channel's name is also part of the names of its relay logs. */
@@ -74,7 +78,10 @@ export class Applier {
     this.#isSerial = true;
   }
 
-  /** Resolves with false if the transaction has no exact rewritten form, or if that fails too. */
+  /**
+   * Applies a failed transaction in its rewritten form. Resolves with false if it has no rewritten form with
+   * exactly the same effect, or if that form fails too.
+   */
   async #applyRewritten(gtid: string): Promise<boolean> {
     const candidate = this.#candidates.get(gtid);
     if (!candidate) return false;

@@ -23,10 +23,13 @@ import type { Recording } from './recording.ts';
 
 export interface TouchedRows {
   readonly shape: TableShape;
-  /** The working table with the keys. */
+  /** The name of the table on the private server that collects the primary keys of the rows. */
   readonly keys: string;
   mayDelete: boolean;
-  /** The lower-case names of the key columns and referenced columns that may change. */
+  /**
+   * The lower-case names of the columns that may change, as far as they are in the primary key or take part
+   * in a foreign key.
+   */
   readonly mayChange: Set<string>;
 }
 
@@ -53,7 +56,8 @@ export class TouchedRowFinder {
    */
   async find(events: AsyncIterable<RowEvent>): Promise<TouchedRows[]> {
     const { db } = this.#recording.workspace;
-    // A row can be changed several times, and its key is needed once.
+    // The keys are inserted as row events. IDEMPOTENT ignores the duplicates that arise when the mistakes
+    // change a row several times.
     await db.run("SET rbr_exec_mode = 'IDEMPOTENT'");
     for await (const one of events) {
       const table = { schema: one.map.database, name: one.map.table };
@@ -92,7 +96,8 @@ export class TouchedRowFinder {
       touched.mayDelete ||= !row.after;
       const image = key.map((place) => (row.before ?? row.after)?.[place]);
       const isKnown = image.every((value) => value);
-      // A minimal image of an insert lacks a key column that got its default.
+      // Only an insert may lack its key, because a minimal row image omits a column that got its default. The
+      // key then counts as changing, so that record-rows.ts finds the row without it.
       if (!isKnown && row.before)
         throw new CannotUndo(`the binary log lacks the keys of ${shownTable(shape)}`);
       for (const place of isKnown ? changedAmong(watched, row) : key)
@@ -127,8 +132,9 @@ export class TouchedRowFinder {
   }
 
   /**
-   * Returns the entry for a table, and creates it on first use. Returns undefined for an excluded or new
-   * table without a usable key, and for a new table whose changes cannot cascade into an old one.
+   * Returns the entry for a table, and creates it on first use. Returns undefined if the table's keys are not
+   * collected. That applies to a new table (`Recording.newTables`) whose changes cannot cascade into an older
+   * one, and to a new or excluded table without a usable key.
    */
   async #touched(table: TableName): Promise<TouchedRows | undefined> {
     const name = quoteTable(table);
@@ -147,14 +153,15 @@ export class TouchedRowFinder {
 
   async #begin(table: TableName): Promise<TouchedRows | undefined> {
     const { workspace, newTables } = this.#recording;
-    // A dump inserts all its rows into new tables. Their keys matter only if they can cascade into an old
-    // one.
+    // A table that the mistakes have created, as by loading a dump, is not reverted row by row. So its keys
+    // are needed only if its changes can cascade into a table that is older than the mistakes.
     const cascades = ({ parent, child, followsDelete, followsUpdate }: ForeignKey): boolean =>
       isSameTable(parent, table) && (followsDelete || followsUpdate) && this.#reachesOldTable(child);
     if (newTables.has(quoteTable(table)) && !this.#foreignKeys.some(cascades)) return undefined;
     const shape = await readShape(workspace.db, table);
     if (!shape) throw new CannotUndo(`the restored data lack ${shownTable(table)}`);
-    // Refuse a table without a key now, unless it is excluded.
+    // `copiesFor` throws CannotUndo for a table without a usable key. Call it here, before the next line can
+    // skip such a table whose rows must be reverted.
     if (!this.#recording.isLeftOut(shape)) await this.#recording.copiesFor('before', shape);
     if (shape.key.length === 0 || shape.key.some(({ prefix }) => prefix)) return undefined;
     const keys = workspace.newName('keys');

@@ -23,7 +23,10 @@ const KEEPS_COLUMNS = /^CREATE (TABLE|INDEX)$/;
 const mayCascade = ({ name, child }: ForeignKey, table: TableName): string =>
   `the log does not say what a change of ${shownTable(table)} has done to ${shownTable(child)} through the foreign key ${shownName(name)}`;
 
-/** Looks at the summaries of the mistakes. `foreignKeys` are those of the primary. */
+/**
+ * Returns the reason for a restore if one shows without reading any row: in the kinds and tables of the
+ * mistakes, in the DDL since, or in `foreignKeys`, which are those of the primary.
+ */
 export function needInSummaries(
   mistakes: readonly Mistake[],
   ddl: readonly LoggedDdl[],
@@ -54,7 +57,10 @@ export function needInSummaries(
 
 export type RowTest = (event: RowEvent, row: RowChange) => string | undefined;
 
-/** Returns the test for each logged row of a table. An excluded table matters only for its cascades. */
+/**
+ * Returns a function that checks each logged row of a table for a reason to restore. A table that the user
+ * has excluded is checked only for changes that may have cascaded into other tables.
+ */
 export function needInRowsOf(
   shape: TableShape,
   foreignKeys: readonly ForeignKey[],

@@ -35,7 +35,11 @@ export async function ownerOf(db: Pick<UndoSession, 'run'>, database: string): P
   return rows[0]?.[0] ?? '';
 }
 
-/** Leaves out the excluded tables, the new ones, and those that DROP TABLE IF EXISTS names in vain. */
+/**
+ * Returns the definitions of the tables whose rows must be recorded. It leaves out the tables that the user
+ * has excluded, those that an earlier mistake has created, and missing ones, which DROP TABLE IF EXISTS can
+ * name.
+ */
 async function shapesOf(recording: Recording, tables: readonly TableName[]): Promise<TableShape[]> {
   const shapes: TableShape[] = [];
   for (const table of tables) {
@@ -99,7 +103,8 @@ async function enabledEventsIn(db: UndoSession, database: string): Promise<strin
 }
 
 /**
- * Records a database's definition before its first change. Returns its name, or undefined if it is missing.
+ * Records a database's definition, unless it has been recorded for an earlier mistake. Returns its name as
+ * the server spells it, or undefined if the database does not exist.
  */
 export async function recordDatabase(recording: Recording, schema: string): Promise<string | undefined> {
   const { db } = recording.workspace;
@@ -159,8 +164,8 @@ const dropColumns: Recorder = async (recording, step, tables) => {
 };
 
 /**
- * Returns a column as it can be added to a table in use. It keeps a constant default, which the rows that
- * were inserted since would have had.
+ * Returns a dropped column in a form that can be added to a table in use: nullable, and without values that
+ * the server computes. It keeps a constant default, which the rows that were inserted since would have had.
  */
 function withoutConstraints(column: ShapedColumn): ShapedColumn {
   const { name, definition, collation } = column;

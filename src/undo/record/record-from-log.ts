@@ -1,6 +1,9 @@
 /**
- * Records mistaken row changes from their images in the binary log, on an empty private server. The rows get
- * the same IDs as on a restored copy, because an undo in parts may be resumed the other way.
+ * Records mistaken row changes from their row images in the binary log, on an empty private server. It does
+ * so by steps: a step is a run of mistakes that follow each other in the log.
+ *
+ * The rows get the same IDs as when they are recorded on a restored copy. The IDs decide how a large undo is
+ * divided into transactions, and a run that restores may have to resume one that read the log, or vice versa.
  */
 import { Permanent } from '../../errors.ts';
 import type { RowEvent } from '../../mysql/binlog/read-row-events.ts';
@@ -39,7 +42,10 @@ const WRONG_TYPE_ERRORS = [1677, 13146];
 /** The working tables for the logged rows of one table. */
 interface Images {
   readonly target: RowTarget;
-  /** For each row of a step, its ID and the places of its first and last image. */
+  /**
+   * The name of a table that has, for each row that a step has changed, its ID and the PLACE of its first and
+   * of its last image in that step.
+   */
   readonly spans: string;
   readonly before: RowCopies;
   readonly after: RowCopies;
@@ -49,7 +55,7 @@ export class LogRecorder {
   readonly #recording: Recording;
   readonly #schema: PresentSchema;
   readonly #tables = new Map<string, { readonly need: RowTest; readonly images: Images | undefined }>();
-  /** The tables of the current step, in the order of their first events. */
+  /** The tables that the current step has changed so far, in the order of their first row events. */
   readonly #touched = new Set<Images>();
   #place = 0;
   #firstPlace = 0;
@@ -75,7 +81,7 @@ export class LogRecorder {
     let bytes = 0;
     for await (const event of log.rowEventsOf(mistakes.map(({ gtid }) => gtid))) {
       bytes += event.event.length;
-      // Read on without loading, to learn the size that the next Job needs.
+      // Once the volume is too small, only count the remaining bytes, to learn what size the next Job needs.
       if (volumeFor(bytes) > volumeBytes) continue;
       const own = steps.get(`${event.transaction.source}:${event.transaction.number}`);
       if (step && step !== own) await this.#endStep(step);
@@ -135,7 +141,8 @@ export class LogRecorder {
     );
     await workspace.db.run(`CREATE TABLE ${spans} (${ID} BIGINT PRIMARY KEY, first BIGINT, last BIGINT)`);
     const target = { ...map, database: WORKSPACE, table: name, columns: [...map.columns, BIGINT] };
-    // A row's first image counts if that is an old one, and its last image if that is a new one.
+    // Creates the view of the rows as they were before or after their step. A row existed before if its first
+    // image is a before image, and exists afterwards if its last image is an after image.
     const viewOf = async (moment: 'before' | 'after'): Promise<RowCopies> => {
       const view = workspace.newName(`recorded_${moment}`);
       const [place, parity] = moment === 'before' ? ['first', 0] : ['last', 1];
@@ -148,7 +155,10 @@ export class LogRecorder {
     return { need, images: { target, spans, before: await viewOf('before'), after: await viewOf('after') } };
   }
 
-  /** Numbers the rows of the step that has just been loaded, and finds each one's first and last image. */
+  /**
+   * Gives an ID to each row that the step just loaded has changed, finds that row's first and last image, and
+   * adds the step to the recording.
+   */
   async #endStep(step: Step): Promise<void> {
     const recording = this.#recording;
     const { db } = recording.workspace;

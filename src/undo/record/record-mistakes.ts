@@ -5,7 +5,10 @@ import { type Completion, recordRowChanges, type Step } from './record-rows.ts';
 import type { Recording } from './recording.ts';
 import { type RelayLogs, Replay, type Stretch } from './replay-in-steps.ts';
 
-/** The replay stops around each step, so that the good transactions between two mistakes are not recorded. */
+/**
+ * Replays the log one stretch at a time (see `Stretch`), and records the data before and after each stretch
+ * of mistakes. The other transactions between two mistakes are replayed too, but are not recorded.
+ */
 export async function recordMistakes(recording: Recording, logs: RelayLogs): Promise<void> {
   const { db, say } = recording.workspace;
   const replay = new Replay(db, logs);

@@ -1,6 +1,7 @@
 /**
- * Records the statements with which a dump or a migration tool builds a schema anew. What they create is kept
- * aside as a whole, so only its name is recorded.
+ * Records the mistaken statements with which a dump or a migration tool builds a schema anew. The undo does
+ * not revert the contents of what they create, but renames it to make room for the old objects. So only the
+ * names of the new objects are recorded.
  */
 import { quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
 import { quoteText } from '../../mysql/sql/quote.ts';

@@ -1,4 +1,8 @@
-/** Records the rows that a step changes, by copying them before and after it is applied. */
+/**
+ * Records the rows that a step changes, by copying them before and after the step is replayed on the restored
+ * copy of the data. A step is one mistaken DDL statement, or mistaken row changes that follow each other in
+ * the log.
+ */
 import type { RowEvent } from '../../mysql/binlog/read-row-events.ts';
 import { quoteTable } from '../../mysql/sql/catalog.ts';
 import { quoteName } from '../../mysql/sql/quote.ts';
@@ -11,10 +15,13 @@ import { mayChangeKey, TouchedRowFinder, type TouchedRows } from './find-touched
 import type { RecordedRows, Recording } from './recording.ts';
 
 export type Step = Pick<RecordedRows, 'step' | 'time'>;
-/** Completes a recording once its step has been applied. */
+/** A function that records the rows as they are after a step. Call it once the step has been replayed. */
 export type Completion = () => Promise<void>;
 
-/** The value of the marker column in a row that the step has inserted. Other unmarked rows have 0. */
+/**
+ * The value that a row which the step has inserted gets in the column that `markRows` adds. The existing rows
+ * have their ID there, or 0 if the step cannot change them.
+ */
 const INSERTED = -1;
 
 /** Records the rows that these events and their cascades are about to change. */
@@ -55,7 +62,8 @@ async function recordTouchedRows(
     if (!mayChangeKey(touched)) await recording.copyRows(after, `i.${ID}`, byKey);
     else {
       await recording.copyRows(after, `t.${ID}`, `${table} WHERE t.${ID} > 0`);
-      // An inserted row takes the place of a deleted one with its key, as after REPLACE.
+      // If the step has deleted a row and inserted one with the same key, as REPLACE does, the inserted row
+      // gets the deleted row's ID. The two then count as one updated row.
       const isFree = `NOT EXISTS (SELECT 1 FROM ${after.table} AS a WHERE a.${ID} = i.${ID})`;
       await recording.copyRows(after, `i.${ID}`, `${byKey} WHERE t.${ID} = ${INSERTED} AND ${isFree}`);
       const isCopied = `EXISTS (SELECT 1 FROM ${ids} AS i JOIN ${after.table} AS a USING (${ID})
@@ -80,7 +88,8 @@ async function recordTouchedRows(
 async function markRows({ workspace: { db } }: Recording, shape: TableShape, byKey: string): Promise<void> {
   const table = quoteTable(shape);
   await db.run(`ALTER TABLE ${table} ADD COLUMN ${ID} BIGINT NOT NULL DEFAULT 0`);
-  // Neither a trigger nor ON UPDATE CURRENT_TIMESTAMP may change the data for the marking.
+  // The UPDATE that writes the IDs must change nothing else. So the triggers are dropped while it runs, and
+  // each column with ON UPDATE CURRENT_TIMESTAMP is assigned its own value.
   const triggers = await readStoredObjectsIn(db, shape.schema, shape.name);
   for (const trigger of triggers) await db.run(`DROP TRIGGER ${quoteTable(trigger)}`);
   const kept = shape.columns.filter((column) => hasKeyword(column, 'ON UPDATE'));

@@ -1,4 +1,8 @@
-/** What the mistakes have changed, as read from the binary log or recorded on a restored copy. */
+/**
+ * Defines the recording of an undo: the rows and definitions that the mistaken transactions have changed, as
+ * read from the binary log or observed on a restored copy. The rows are kept in working tables, which are
+ * tables on the Job's private server.
+ */
 import type { UndoTable } from '../../api/undo.ts';
 import { isMissing } from '../../mysql/accounts/tenant-owners-table.ts';
 import { quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
@@ -21,7 +25,7 @@ import {
 import { hasInvalidText, InvalidText } from '../base/valid-text.ts';
 import { ID, type Workspace } from '../base/workspace.ts';
 
-/** A working table with rows in the types that their table had at the time, each under its ID. */
+/** A working table with copies of one table's rows, in the column types of that time. Its key is ID. */
 export interface RowCopies {
   readonly table: string;
   /** The table that holds the rows. It is `table` itself, unless that is a view. */
@@ -44,7 +48,7 @@ export interface RecordedRows {
 }
 
 export interface NumberedRows extends Pick<RecordedRows, 'firstId' | 'lastId'> {
-  /** The working table with the IDs and the keys. */
+  /** The name of the working table that maps each row's ID to its primary key. */
   readonly ids: string;
   /** A FROM clause that joins that table as `i` with the rows that have those keys now, as `t`. */
   readonly byKey: string;
@@ -78,7 +82,10 @@ export const isSameObject = (one: ObjectName, other: ObjectName): boolean =>
   // Only the name of a view can depend on letter case.
   (one.kind === 'VIEW' ? one.name === other.name : one.name.toLowerCase() === other.name.toLowerCase());
 
-/** The working table of the recorded rows that lacked their parent already before their step. */
+/**
+ * The name of the working table that lists the recorded rows which lacked a parent even before their step. It
+ * has a row's ID, and the foreign key as `orphanKey` gives it.
+ */
 export const ORPHANS = 'orphans';
 
 /**
@@ -101,15 +108,20 @@ export class Recording {
   readonly counters: { readonly time: string; readonly table: TableName; readonly counter: string }[] = [];
   /** The GTIDs of the mistakes that have created a table. */
   readonly creations = new Set<string>();
-  /** The quoted names of the tables that the mistakes have dropped or created. Later rows in them are new. */
+  /**
+   * The quoted names of the tables that the mistakes have dropped or created so far. From then on, a table of
+   * such a name is a new table: the undo renames it as a whole, and does not record its rows.
+   */
   readonly newTables = new Set<string>();
   /** The routines, views and events that the mistakes have created or altered. */
   readonly newObjects: ObjectName[] = [];
   /** The routines, views and events that the mistakes have dropped or altered, as they were before. */
   readonly objects: StoredObject[] = [];
-  /** Those of the events that were enabled. */
+  /** The events in `objects` that were enabled. */
   readonly enabledEvents = new Set<StoredObject>();
-  /** The namespace of the tenant that owned each database of a dropped table, or '' if none did. */
+  /**
+   * For each database with a dropped object, the namespace of the tenant that owned it, or '' if none did.
+   */
   readonly owners = new Map<string, string>();
   /** What the user must know about the recording, in whole sentences. */
   readonly notes = new Set<string>();
@@ -131,12 +143,14 @@ export class Recording {
     return new Recording(workspace, excluded);
   }
 
-  /** True if the table's rows are not recorded, because it is excluded or is kept aside as a whole. */
+  /** True if the table's rows are not recorded, because the user has excluded it or it is in `newTables`. */
   isLeftOut(table: TableName): boolean {
     return this.isExcluded(table) || this.newTables.has(quoteTable(table));
   }
 
-  /** Tells the user that a mistake has removed or overwritten data of a new table. */
+  /**
+   * Adds a note that a mistake has removed or overwritten data in one of `newTables`, which is not reverted.
+   */
   noteLossIn(table: TableName): void {
     this.notes.add(
       `The transactions have also removed or changed data in the new ${shownTable(table)}. That is not reverted.`,
@@ -182,7 +196,11 @@ export class Recording {
     return [...this.#unmet];
   }
 
-  /** Returns the working table for rows of this shape. Steps share it, because there can be thousands. */
+  /**
+   * Returns the working table for the rows of a table before or after a step, and creates it on first use.
+   * All steps in which the table has the same columns and key share it, because there can be thousands of
+   * steps. Throws CannotUndo if the table has no usable key or is not an InnoDB table.
+   */
   async copiesFor(moment: 'before' | 'after', shape: TableShape): Promise<RowCopies> {
     assertMergeable(shape);
     const key = JSON.stringify([moment, quoteTable(shape), shape.key, shape.columns]);
@@ -197,7 +215,10 @@ export class Recording {
     return copies;
   }
 
-  /** Gives each row of the alias `t` a new ID, in the order of its key. `from` is the FROM clause. */
+  /**
+   * Gives a new ID to each row that `from` selects, in the order of the primary key. `from` is the text after
+   * FROM, in which the rows have the alias `t`.
+   */
   async numberRows(shape: TableShape, from: string): Promise<NumberedRows> {
     await this.assertValidText(shape, columnsNamed(shape, namesOf(shape.key)), from);
     const ids = this.workspace.newName('ids');
@@ -211,7 +232,10 @@ export class Recording {
     return { ids, byKey, firstId, lastId: this.lastId };
   }
 
-  /** Copies rows of the alias `t`, and returns their number. `from` is the FROM clause. */
+  /**
+   * Copies rows into a working table, and returns their number. `from` is the text after FROM, in which the
+   * rows have the alias `t`, and `id` is the expression for a row's ID.
+   */
   async copyRows({ table, shape }: RowCopies, id: string, from: string): Promise<number> {
     const columns = storedColumns(shape);
     await this.assertValidText(shape, columns, from);
@@ -228,6 +252,9 @@ export class Recording {
   }
 }
 
-/** Stored generated columns are recorded too, to see whether they can be computed again. */
+/**
+ * Returns the columns whose values are recorded, which are all but the virtual ones. Stored generated columns
+ * are included so that the undo can check that they are computed to the same values again.
+ */
 export const storedColumns = ({ columns }: TableShape): ShapedColumn[] =>
   columns.filter(({ generated }) => generated !== 'virtual');

@@ -32,7 +32,11 @@ export interface RelayLogs {
   readonly candidates: Candidates;
 }
 
-/** Writes the transactions that the copy lacks, up to the last mistake, as the relay logs of replay.sh. */
+/**
+ * Writes the transactions that the restored copy lacks, up to the last mistake, as relay logs in `folder`,
+ * and divides them into stretches. `segments` read the archived binary log, and `executed` is the copy's GTID
+ * set. The files are named like those that a restore replays (src/mysql/scripts/job/replay.sh).
+ */
 export async function writeStretches(
   segments: readonly (() => AsyncIterable<Uint8Array>)[],
   executed: GtidSet,
@@ -66,7 +70,7 @@ export async function writeStretches(
       read(),
       (transaction, event, position) => {
         const { source, number } = transaction;
-        // Segments can overlap, so leave out what an earlier one has.
+        // Segments of the archive can overlap, so leave out the transactions taken from an earlier segment.
         const isWanted =
           missing.size > 0 && !has(executed, source, number) && !has(taken.set, source, number);
         if (isWanted) take(transaction, mayHaveStatement(event));
