@@ -58,7 +58,8 @@ test('a row is blocked if its own parent could not get its key back', () => {
     SELECT DISTINCT merged._undo_row FROM changes
       STRAIGHT_JOIN before_orders AS old ON old._undo_id = changes._undo_id
       STRAIGHT_JOIN before_users AS parent ON (parent.id = old.user)
-      STRAIGHT_JOIN changes AS parent_change ON parent_change._undo_id = parent._undo_id AND parent_change.state = 'blocked'
+      STRAIGHT_JOIN changes AS parent_change ON parent_change._undo_id = parent._undo_id
+        AND (parent_change.state = 'blocked' OR (FIND_IN_SET(0, parent_change.columns)))
       STRAIGHT_JOIN merged_orders AS merged ON merged._undo_row = changes._undo_row
       LEFT JOIN live_orders AS live ON live._undo_row = changes._undo_row
       LEFT JOIN after_users AS mistaken_parent ON mistaken_parent._undo_id = parent._undo_id

@@ -8,7 +8,7 @@
  * mistakes reverted. `old` is a row before a step. See changes.ts for the terms step and part.
  */
 import type { ConflictKind } from '../../api/undo.ts';
-import { all, areSame, copiesOf, hasValues, holds, listOf, matches } from '../base/column-sql.ts';
+import { all, any, areSame, copiesOf, hasValues, holds, listOf, matches } from '../base/column-sql.ts';
 import { sql } from '../base/sql.ts';
 import {
   columnsNamed,
@@ -160,8 +160,8 @@ export class ConstraintStatements {
   }
 
   /**
-   * Blocks the rows that would refer again to a parent that is itself blocked, and so does not get its
-   * referenced values back. Any row that has those values now is a different parent.
+   * Blocks the rows that would refer again to a parent that does not get its referenced values back, because
+   * it is blocked or a later write has changed them. Any row that has those values now is a different parent.
    *
    * If the parent lost those values in an older step than the child's, the child referred to another parent
    * at its own step, or to none. It is then blocked only if it had none, which the table ORPHANS records.
@@ -172,13 +172,17 @@ export class ConstraintStatements {
     const { before, live, merged, number } = this.#table;
     const columns = columnsNamed(this.#table.shape, key.columns);
     const referenced = columnsNamed(parents.shape, key.parentColumns);
+    const isOverwritten = referenced.map(
+      (column) => `FIND_IN_SET(${parents.shape.columns.indexOf(column)}, parent_change.columns)`,
+    );
     return this.#block(
       'noParent',
       sql`
       SELECT DISTINCT merged.${ROW} FROM changes
         STRAIGHT_JOIN ${before} AS old ON old.${ID} = changes.${ID}
         STRAIGHT_JOIN ${parents.before} AS parent ON ${matches('parent', referenced, 'old', columns)}
-        STRAIGHT_JOIN changes AS parent_change ON parent_change.${ID} = parent.${ID} AND parent_change.state = 'blocked'
+        STRAIGHT_JOIN changes AS parent_change ON parent_change.${ID} = parent.${ID}
+          AND (parent_change.state = 'blocked' OR ${any(isOverwritten)})
         STRAIGHT_JOIN ${merged} AS merged ON merged.${ROW} = changes.${ROW}
         LEFT JOIN ${live} AS live ON live.${ROW} = changes.${ROW}
         LEFT JOIN ${parents.after} AS mistaken_parent ON mistaken_parent.${ID} = parent.${ID}

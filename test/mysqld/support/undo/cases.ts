@@ -156,6 +156,20 @@ export const CASES: readonly Case[] = [
     checks: [['SELECT (SELECT COUNT(*) FROM orders), (SELECT COUNT(user_id) FROM notes)', '0,0']],
   },
   {
+    title: 'puts no child under another row when a later write has given its own parent a third code',
+    given: [
+      'CREATE TABLE p (id INT PRIMARY KEY, code CHAR(1) UNIQUE)',
+      'CREATE TABLE c (id INT PRIMARY KEY, code CHAR(1), FOREIGN KEY (code) REFERENCES p (code))',
+      ...["INSERT INTO p VALUES (1, 'A')", "INSERT INTO c VALUES (1, 'A')"],
+    ],
+    history: [
+      mistake('DELETE FROM c', "UPDATE p SET code = 'B'"),
+      good("UPDATE p SET code = 'C'", "INSERT INTO p VALUES (2, 'A')"),
+    ],
+    conflicts: ['c 1 noParent', 'p 1 changed'],
+    checks: [['SELECT COUNT(*) FROM c', '0']],
+  },
+  {
     title: 'makes no orphan when the parent of a deleted row is gone by now',
     given: SHOP,
     history: [mistake('DELETE FROM orders'), good('DELETE FROM users WHERE id = 1')],
