@@ -15,7 +15,7 @@ import { InvalidConfig } from '../../src/runtime/config.ts';
 import { run } from '../../src/runtime/run-main.ts';
 import type { Bucket } from '../../src/seed/check-bucket-for-newer-data.ts';
 import { readSourceLogin } from '../../src/seed/connect-to-source.ts';
-import { CopyFailed } from '../../src/seed/copy/copy-errors.ts';
+import { CopyFailed } from '../../src/mysql/copy/copy-errors.ts';
 import { seed } from '../../src/seed/seed.ts';
 import { ServerSteps } from '../../src/seed/seed-job-step-implementations.ts';
 import { messageOf } from '../../src/util/error-message.ts';

@@ -9,7 +9,7 @@ import { readSettings } from '../backup/job/settings.ts';
 import { storeFrom } from '../backup/store/from-env.ts';
 import { serverError } from '../mysql/sql/classify-errors.ts';
 import { withPrivateServer } from '../private-server/control-temporary-mysqld.ts';
-import { isSessionError } from '../seed/copy/copy-errors.ts';
+import { isSessionError } from '../mysql/copy/copy-errors.ts';
 import { messageOf } from '../util/error-message.ts';
 import { NewConflicts } from './apply/check-consent.ts';
 import { NeedsRestore, NeedsVolume } from './base/session.ts';

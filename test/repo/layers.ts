@@ -42,7 +42,7 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
   'seed/copy': 'mysql',
   'seed/preflight': 'api mysql',
   seed: 'mysql private-server backup/store backup/repository backup/status backup/job seed/*',
-  undo: 'api mysql private-server seed/copy backup/store backup/job backup/full backup/restore backup/history',
+  undo: 'api mysql private-server backup/store backup/job backup/full backup/restore backup/history',
 
   'controller/desired': 'api kubernetes mysql backup/status backup/repository',
   'controller/observe': 'api kubernetes mysql runtime controller/desired',

@@ -5,8 +5,8 @@
 import { type Range, ranges, WHOLE } from '../../mysql/checksum/split-key-ranges.ts';
 import { quoteTable, shownTable, type Table } from '../../mysql/sql/catalog.ts';
 import { shownName } from '../../mysql/sql/quote.ts';
-import { asCopyFailure, asJsonCopyFailure, CopyFailed, withCopyErrors } from './copy-errors.ts';
-import type { CopySession, Warning } from './raw-bytes-session.ts';
+import { asCopyFailure, asJsonCopyFailure, CopyFailed, withCopyErrors } from '../../mysql/copy/copy-errors.ts';
+import type { CopySession, Warning } from '../../mysql/copy/raw-bytes-session.ts';
 import { type SessionPair, streamKeyRange, streamKeyRangeWithSurrogates } from './stream-key-range.ts';
 import type { CopyVerdict, VerifyRange } from './verify-range.ts';
 

@@ -2,7 +2,7 @@
  * Converts row values from the MySQL text protocol to the input of LOAD DATA. It streams, so that no row or
  * value is ever in memory as a whole.
  */
-import type { RowSink } from './intercept-row-packets.ts';
+import type { RowSink } from '../../mysql/copy/intercept-row-packets.ts';
 
 export const FILE_FORMAT = String.raw`CHARACTER SET binary FIELDS TERMINATED BY '\t' ESCAPED BY '\\' LINES TERMINATED BY '\n'`;
 

@@ -5,10 +5,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorNumberOf } from '../../mysql/source/client-error-numbers.ts';
 import type { Session } from '../../mysql/sql/session.ts';
-import { asCopyFailure, type Side } from './copy-errors.ts';
+import { asCopyFailure, type Side } from '../../mysql/copy/copy-errors.ts';
 import { misreadsDoubles } from './preserve-json-doubles.ts';
-import { CopySession } from './raw-bytes-session.ts';
-import { prepareSource, prepareTarget, prepareTargetServer } from './session-variables.ts';
+import { CopySession } from '../../mysql/copy/raw-bytes-session.ts';
+import { prepareSource, prepareTarget, prepareTargetServer } from '../../mysql/copy/session-variables.ts';
 import type { SessionPair } from './stream-key-range.ts';
 
 export interface Servers {

@@ -10,10 +10,10 @@ import {
   keysOf,
   withoutAutoIncrement,
 } from '../../mysql/sql/parse-show-create-table.ts';
-import { asCopyFailure, CopyFailed, isRefusal, withCopyErrors } from './copy-errors.ts';
-import { createTable, showCreate, type TableDefinition } from './copy-table-definitions.ts';
-import { type Bytes, bytesOf, type CopySession } from './raw-bytes-session.ts';
-import type { Ddl } from './run-ddl.ts';
+import { asCopyFailure, CopyFailed, isRefusal, withCopyErrors } from '../../mysql/copy/copy-errors.ts';
+import { createTable, showCreate, type TableDefinition } from '../../mysql/copy/copy-table-definitions.ts';
+import { type Bytes, bytesOf, type CopySession } from '../../mysql/copy/raw-bytes-session.ts';
+import type { Ddl } from '../../mysql/copy/run-ddl.ts';
 
 /**
  * The minimum number of rows for which indexes are postponed. For smaller tables, the extra statements cost

@@ -5,7 +5,7 @@ import { type Column, exactFloat, isFloat, quoteTable, type Table } from '../../
 import { quoteName } from '../../mysql/sql/quote.ts';
 import { FILE_FORMAT, LoadDataEncoder, type MakeRecoder } from './encode-load-data-input.ts';
 import { exactDoubles } from './preserve-json-doubles.ts';
-import type { CopySession, Warning } from './raw-bytes-session.ts';
+import type { CopySession, Warning } from '../../mysql/copy/raw-bytes-session.ts';
 import { asUcs2, hasSurrogates, isUtf8Text } from './utf8-surrogates.ts';
 
 /** A source session that reads from the snapshot, and the target session that writes those rows. */

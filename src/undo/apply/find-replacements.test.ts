@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aSession, aShape, ddlOf, UUID } from '../../../test/support/undo-tables.ts';
-import type { StoredObject } from '../../seed/copy/read-stored-objects.ts';
+import type { StoredObject } from '../../mysql/copy/read-stored-objects.ts';
 import { asideName, findReplacements } from './find-replacements.ts';
 import { keepAside } from './new-objects.ts';
 

@@ -7,7 +7,7 @@ import { quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.
 import { serverError } from '../../mysql/sql/classify-errors.ts';
 import { autoIncrementOf } from '../../mysql/sql/parse-show-create-table.ts';
 import { quoteName, shownName } from '../../mysql/sql/quote.ts';
-import { type Bytes, bytesOf, textOf } from '../../seed/copy/raw-bytes-session.ts';
+import { type Bytes, bytesOf, textOf } from '../../mysql/copy/raw-bytes-session.ts';
 import { keyLinesOf, keyNameIn, namesIn, selectViolations } from '../base/constraint-text.ts';
 import type { UndoSession } from '../base/session.ts';
 import {

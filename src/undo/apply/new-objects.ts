@@ -4,7 +4,7 @@
  */
 import type { KeptAside } from '../../api/undo.ts';
 import { quoteTable } from '../../mysql/sql/catalog.ts';
-import { readStoredObjectsIn, type StoredObject } from '../../seed/copy/read-stored-objects.ts';
+import { readStoredObjectsIn, type StoredObject } from '../../mysql/copy/read-stored-objects.ts';
 import type { UndoSession } from '../base/session.ts';
 import { isSameObject, type Recording } from '../record/recording.ts';
 import type { Definitions } from './definitions.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aColumn, aShape, assertSql, ORDERS_USER } from '../../../test/support/undo-tables.ts';
-import type { StoredObject } from '../../seed/copy/read-stored-objects.ts';
+import type { StoredObject } from '../../mysql/copy/read-stored-objects.ts';
 import type { TableShape } from '../base/table-shape.ts';
 import { freeName, NewTables } from './new-tables.ts';
 

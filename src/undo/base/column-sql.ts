@@ -1,7 +1,7 @@
 /** Builds the SQL that compares, reads and writes values exactly, whatever their type and collation. */
 import { type Column, exactFloat, isFloat } from '../../mysql/sql/catalog.ts';
 import { quoteBytes, quoteName } from '../../mysql/sql/quote.ts';
-import type { Bytes } from '../../seed/copy/raw-bytes-session.ts';
+import type { Bytes } from '../../mysql/copy/raw-bytes-session.ts';
 import type { KeyPart } from './table-shape.ts';
 
 type Named = { readonly name: string };

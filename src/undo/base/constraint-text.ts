@@ -5,7 +5,7 @@ import { quoteTable, type TableName } from '../../mysql/sql/catalog.ts';
 import { QUOTED_NAME, unquoted } from '../../mysql/sql/lexer.ts';
 import { itemsOf } from '../../mysql/sql/parse-show-create-table.ts';
 import { quoteName } from '../../mysql/sql/quote.ts';
-import { type Bytes, bytesOf, textOf } from '../../seed/copy/raw-bytes-session.ts';
+import { type Bytes, bytesOf, textOf } from '../../mysql/copy/raw-bytes-session.ts';
 import { hasValues, listOf, matches } from './column-sql.ts';
 import { named, type TableShape } from './table-shape.ts';
 

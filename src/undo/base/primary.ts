@@ -8,8 +8,8 @@ import { serverError } from '../../mysql/sql/classify-errors.ts';
 import { connect, type Target } from '../../mysql/sql/connect.ts';
 import { SHORT_LOCK_TIMEOUT } from '../../mysql/sql/lock-timeouts.ts';
 import { quoteText } from '../../mysql/sql/quote.ts';
-import { isSessionError } from '../../seed/copy/copy-errors.ts';
-import { prepareTarget } from '../../seed/copy/session-variables.ts';
+import { isSessionError } from '../../mysql/copy/copy-errors.ts';
+import { prepareTarget } from '../../mysql/copy/session-variables.ts';
 import { messageOf } from '../../util/error-message.ts';
 import { UndoSession } from './session.ts';
 

@@ -5,7 +5,7 @@ import { RowStatement, type RowTarget } from '../../mysql/binlog/write-row-event
 import { shownTable, type TableName } from '../../mysql/sql/catalog.ts';
 import type { Rows } from '../../mysql/sql/queryable.ts';
 import { NO_TIMEOUT } from '../../mysql/sql/session.ts';
-import { CopySession } from '../../seed/copy/raw-bytes-session.ts';
+import { CopySession } from '../../mysql/copy/raw-bytes-session.ts';
 
 const RESTORE_INSTEAD =
   'Restore to just before the mistake instead, with kubectl mysql restore --before GTID';

@@ -3,8 +3,8 @@ import { type Column, listColumns, quoteTable, shownTable, type TableName } from
 import { QUOTED_NAME, QUOTED_TEXT } from '../../mysql/sql/lexer.ts';
 import { engineOf, itemsOf } from '../../mysql/sql/parse-show-create-table.ts';
 import { quoteName, quoteText } from '../../mysql/sql/quote.ts';
-import { showCreate } from '../../seed/copy/copy-table-definitions.ts';
-import { type Bytes, bytesOf, textOf } from '../../seed/copy/raw-bytes-session.ts';
+import { showCreate } from '../../mysql/copy/copy-table-definitions.ts';
+import { type Bytes, bytesOf, textOf } from '../../mysql/copy/raw-bytes-session.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { CannotUndo, excludeAdvice, type UndoSession } from './session.ts';
 

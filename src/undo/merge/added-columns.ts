@@ -5,7 +5,7 @@
  */
 import { serverError } from '../../mysql/sql/classify-errors.ts';
 import { quoteText } from '../../mysql/sql/quote.ts';
-import { TARGET_DEFAULTS } from '../../seed/copy/session-variables.ts';
+import { TARGET_DEFAULTS } from '../../mysql/copy/session-variables.ts';
 import { hasKeyword, isComputed, readShape, type ShapedColumn } from '../base/table-shape.ts';
 import type { AddedColumn } from '../base/trace-table.ts';
 import { WORKSPACE, type Workspace } from '../base/workspace.ts';

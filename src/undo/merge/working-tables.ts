@@ -4,7 +4,7 @@
  * primary key in `live`. See changes.ts for the terms step, part and merge.
  */
 import { shownTable, type TableName } from '../../mysql/sql/catalog.ts';
-import { bytesOf } from '../../seed/copy/raw-bytes-session.ts';
+import { bytesOf } from '../../mysql/copy/raw-bytes-session.ts';
 import { indexOn } from '../base/column-sql.ts';
 import { CannotUndo, excludeAdvice } from '../base/session.ts';
 import {

@@ -11,7 +11,7 @@ import { type RowImage, rowsIn } from '../../mysql/binlog/row-images.ts';
 import type { RowTarget } from '../../mysql/binlog/write-row-events.ts';
 import { quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
 import { serverError } from '../../mysql/sql/classify-errors.ts';
-import { isSessionError } from '../../seed/copy/copy-errors.ts';
+import { isSessionError } from '../../mysql/copy/copy-errors.ts';
 import { messageOf } from '../../util/error-message.ts';
 import type { Mistake } from '../base/classify-mistakes.ts';
 import { listOf } from '../base/column-sql.ts';

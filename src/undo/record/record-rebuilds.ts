@@ -5,7 +5,7 @@
  */
 import { quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
 import { quoteText } from '../../mysql/sql/quote.ts';
-import { readStoredObjectsIn, type StoredObject } from '../../seed/copy/read-stored-objects.ts';
+import { readStoredObjectsIn, type StoredObject } from '../../mysql/copy/read-stored-objects.ts';
 import { describeChange, type Mistake, tableOf } from '../base/classify-mistakes.ts';
 import { CannotUndo } from '../base/session.ts';
 import { readShape } from '../base/table-shape.ts';

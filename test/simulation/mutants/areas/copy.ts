@@ -13,10 +13,10 @@ export const copy: readonly Guard[] = [
   {
     name: 'copy-ddl',
     against: 'a follower starts with tables that DDL has changed after its snapshot',
-    file: 'src/seed/copy/copy-table-definitions.ts',
+    file: 'src/mysql/copy/copy-table-definitions.ts',
     find: 'comparable(before) !== comparable(after)',
     replace: 'false',
-    killers: ['src/seed/copy/copy-table-definitions.test.ts'],
+    killers: ['src/mysql/copy/copy-table-definitions.test.ts'],
   },
   {
     name: 'copy-count',

@@ -2,10 +2,10 @@
  * The errors of a copy. Their messages never quote a row, because a user who may read the Mysql's status may
  * have no right to the data.
  */
-import { Unreadable } from '../../mysql/checksum/row-checksum.ts';
-import { shownTable, type Table } from '../../mysql/sql/catalog.ts';
-import { codeOf, serverError } from '../../mysql/sql/classify-errors.ts';
-import { shownName } from '../../mysql/sql/quote.ts';
+import { Unreadable } from '../checksum/row-checksum.ts';
+import { shownTable, type Table } from '../sql/catalog.ts';
+import { codeOf, serverError } from '../sql/classify-errors.ts';
+import { shownName } from '../sql/quote.ts';
 
 export type Side = 'source' | 'target';
 

@@ -2,7 +2,7 @@
  * Diverts the row packets of a SELECT's response away from the driver (MySQL source documentation, Text
  * Resultset). The driver would buffer each whole row, and a row may have gigabytes.
  */
-import type { PacketSink } from '../../mysql/sql/driver.ts';
+import type { PacketSink } from '../sql/driver.ts';
 
 export interface RowSink {
   /** Receives the next bytes of the row data, which is a sequence of length-prefixed values. */

@@ -1,7 +1,7 @@
 /** Reads routines, views, triggers and events, each with the settings of the session that created it. */
 
-import { quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
-import { quoteText } from '../../mysql/sql/quote.ts';
+import { quoteTable, shownTable, type TableName } from '../sql/catalog.ts';
+import { quoteText } from '../sql/quote.ts';
 import { CopyFailed, withCopyErrors } from './copy-errors.ts';
 import type { Bytes, CopySession } from './raw-bytes-session.ts';
 

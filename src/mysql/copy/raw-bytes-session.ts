@@ -3,9 +3,9 @@
  * statement at a time.
  */
 import type { Readable } from 'node:stream';
-import type { DriverReply, DriverStatement } from '../../mysql/sql/driver.ts';
-import { QUERY_TIMEOUT_MS, type Queryable, type Rows } from '../../mysql/sql/queryable.ts';
-import { NO_TIMEOUT, type Session } from '../../mysql/sql/session.ts';
+import type { DriverReply, DriverStatement } from '../sql/driver.ts';
+import { QUERY_TIMEOUT_MS, type Queryable, type Rows } from '../sql/queryable.ts';
+import { NO_TIMEOUT, type Session } from '../sql/session.ts';
 import type { Side } from './copy-errors.ts';
 import { RowPackets, type RowSink } from './intercept-row-packets.ts';
 

@@ -5,7 +5,7 @@ import {
   foreignKeysOf,
   hasFullText,
   keysOf,
-} from '../../mysql/sql/parse-show-create-table.ts';
+} from '../sql/parse-show-create-table.ts';
 import { assertUnchanged } from './copy-table-definitions.ts';
 
 const statement = (counter = 7, type = 'int'): string => `CREATE TABLE \`t\` (

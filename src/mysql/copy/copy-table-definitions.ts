@@ -11,15 +11,15 @@ import {
   shownTable,
   type Table,
   type TableName,
-} from '../../mysql/sql/catalog.ts';
+} from '../sql/catalog.ts';
 import {
   autoIncrementOf,
   floatsWithDefault,
   tablespaceOf,
   withoutAutoIncrement,
   withUnnamedDefault,
-} from '../../mysql/sql/parse-show-create-table.ts';
-import { quoteName, quoteText, shownName } from '../../mysql/sql/quote.ts';
+} from '../sql/parse-show-create-table.ts';
+import { quoteName, quoteText, shownName } from '../sql/quote.ts';
 import { CopyFailed, changedDuringCopy } from './copy-errors.ts';
 import { type Bytes, bytesOf, type CopySession, textOf } from './raw-bytes-session.ts';
 import type { Ddl } from './run-ddl.ts';

@@ -1,7 +1,7 @@
 /**
  * The session settings of a copy, which keep either server's defaults from changing a value or a definition.
  */
-import { prepareSession } from '../../mysql/checksum/prepare-session.ts';
+import { prepareSession } from '../checksum/prepare-session.ts';
 import type { CopySession } from './raw-bytes-session.ts';
 
 /** How many seconds either server waits while the other one is busy. */

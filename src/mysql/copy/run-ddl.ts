@@ -2,7 +2,7 @@
  * Runs DDL on the target. The statements contain no row data, so the server's warnings and errors may be
  * logged in full.
  */
-import { quoteName } from '../../mysql/sql/quote.ts';
+import { quoteName } from '../sql/quote.ts';
 import { asCopyFailure, isRefusal, withCopyErrors } from './copy-errors.ts';
 import type { Bytes, CopySession } from './raw-bytes-session.ts';
 

@@ -3,8 +3,8 @@
  * was created on the source.
  */
 
-import { serverError } from '../../mysql/sql/classify-errors.ts';
-import { quoteName, quoteText } from '../../mysql/sql/quote.ts';
+import { serverError } from '../sql/classify-errors.ts';
+import { quoteName, quoteText } from '../sql/quote.ts';
 import type { Database } from './copy-table-definitions.ts';
 import { type Bytes, bytesOf, type CopySession } from './raw-bytes-session.ts';
 import { describeStoredObject, type StoredObject } from './read-stored-objects.ts';
