@@ -70,7 +70,7 @@ spec:
                   type: array
                   minItems: 1
                   maxItems: 200
-                  description: The tables whose changes are sent, each as DATABASE.TABLE, or DATABASE.* for all tables of a database.
+                  description: The tables whose changes are sent, each as DATABASE.TABLE, or DATABASE.* for all tables of a database. A wildcard leaves out the working tables of undo, pt-online-schema-change and gh-ost.
                   x-kubernetes-list-type: set
                   items:
                     type: string
@@ -80,7 +80,18 @@ spec:
                         message: 'a table is written as DATABASE.TABLE or DATABASE.*, without quotes'
                       - rule: "!self.matches('^(?i:mysql|mysql_operator)[.]')"
                         message: 'the databases mysql and mysql_operator belong to the server and the operator'
-                excludeColumns:
+                excludeTables:
+                  type: array
+                  maxItems: 200
+                  description: The tables that are left out although a wildcard selects them, each as DATABASE.TABLE.
+                  x-kubernetes-list-type: set
+                  items:
+                    type: string
+                    maxLength: 129
+                    x-kubernetes-validations:
+                      - rule: self.matches('^[^.*`]+[.][^*`]+$')
+                        message: 'an excluded table is written as DATABASE.TABLE, without quotes'
+                excludeColumns: &columns
                   type: array
                   maxItems: 200
                   description: The columns that are left out of all events, each as DATABASE.TABLE.COLUMN, or DATABASE.*.COLUMN for all tables of a database.
@@ -91,6 +102,9 @@ spec:
                     x-kubernetes-validations:
                       - rule: self.matches('^[^.*`]+[.]([*]|[^*`]+)[.][^.*`]+$')
                         message: 'a column is written as DATABASE.TABLE.COLUMN or DATABASE.*.COLUMN, without quotes'
+                includeColumns:
+                  <<: *columns
+                  description: The only columns that are sent of the tables that they name, each as DATABASE.TABLE.COLUMN or DATABASE.*.COLUMN. A table without an entry keeps all columns.
                 sink: &destination
                   type: object
                   description: Where the events are posted.
@@ -109,8 +123,9 @@ spec:
                         kind: { type: string, maxLength: 63, pattern: '^[A-Za-z0-9]+$', description: Kind of the object. }
                         name: { type: string, maxLength: 253, pattern: '^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$', description: Name of the object. }
                         namespace: { type: string, maxLength: 63, description: 'If set, it must be the namespace of this MysqlSource. Use `uri` for a sink elsewhere.' }
-                    uri: { type: string, maxLength: 2048, description: 'A URL, or with `ref` a path that is added to its address.' }
-                    CACerts: { type: string, maxLength: 32768, description: "The certificates in PEM of the authorities to trust for HTTPS. Default: those of the object's address, or else the public ones." }
+                        address: { type: string, maxLength: 253, description: "The name of the entry in the object's `status.addresses` to use. Default: the first." }
+                    uri: { type: string, maxLength: 2048, description: 'A URL. With `ref`, it is resolved as a relative URL against that address, so `/in` replaces the whole path.' }
+                    CACerts: { type: string, maxLength: 32768, description: "The certificates in PEM of the authorities to trust for HTTPS. With them, a Kubernetes Service is reached over HTTPS. Default: those of the object's address, or else the public ones." }
                 ceOverrides:
                   type: object
                   description: Changes to every event.

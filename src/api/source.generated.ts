@@ -14,18 +14,30 @@ mysql: {
 name: string
 }
 /**
- * The tables whose changes are sent, each as DATABASE.TABLE, or DATABASE.* for all tables of a database.
+ * The tables whose changes are sent, each as DATABASE.TABLE, or DATABASE.* for all tables of a database. A wildcard leaves out the working tables of undo, pt-online-schema-change and gh-ost.
  * 
  * @minItems 1
  * @maxItems 200
  */
 tables: string[]
 /**
+ * The tables that are left out although a wildcard selects them, each as DATABASE.TABLE.
+ * 
+ * @maxItems 200
+ */
+excludeTables?: string[]
+/**
  * The columns that are left out of all events, each as DATABASE.TABLE.COLUMN, or DATABASE.*.COLUMN for all tables of a database.
  * 
  * @maxItems 200
  */
 excludeColumns?: string[]
+/**
+ * The only columns that are sent of the tables that they name, each as DATABASE.TABLE.COLUMN or DATABASE.*.COLUMN. A table without an entry keeps all columns.
+ * 
+ * @maxItems 200
+ */
+includeColumns?: string[]
 /**
  * Where the events are posted.
  */
@@ -50,13 +62,17 @@ name: string
  * If set, it must be the namespace of this MysqlSource. Use `uri` for a sink elsewhere.
  */
 namespace?: string
+/**
+ * The name of the entry in the object's `status.addresses` to use. Default: the first.
+ */
+address?: string
 }
 /**
- * A URL, or with `ref` a path that is added to its address.
+ * A URL. With `ref`, it is resolved as a relative URL against that address, so `/in` replaces the whole path.
  */
 uri?: string
 /**
- * The certificates in PEM of the authorities to trust for HTTPS. Default: those of the object's address, or else the public ones.
+ * The certificates in PEM of the authorities to trust for HTTPS. With them, a Kubernetes Service is reached over HTTPS. Default: those of the object's address, or else the public ones.
  */
 CACerts?: string
 }
@@ -115,13 +131,17 @@ name: string
  * If set, it must be the namespace of this MysqlSource. Use `uri` for a sink elsewhere.
  */
 namespace?: string
+/**
+ * The name of the entry in the object's `status.addresses` to use. Default: the first.
+ */
+address?: string
 }
 /**
- * A URL, or with `ref` a path that is added to its address.
+ * A URL. With `ref`, it is resolved as a relative URL against that address, so `/in` replaces the whole path.
  */
 uri?: string
 /**
- * The certificates in PEM of the authorities to trust for HTTPS. Default: those of the object's address, or else the public ones.
+ * The certificates in PEM of the authorities to trust for HTTPS. With them, a Kubernetes Service is reached over HTTPS. Default: those of the object's address, or else the public ones.
  */
 CACerts?: string
 }

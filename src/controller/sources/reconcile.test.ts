@@ -227,6 +227,15 @@ test('a source resolves a reference in its own namespace, and has no pod while t
     await outcome({ ref: { ...ref, apiVersion: 'v1', name: 'plain' } }),
     'http://plain.default.svc.cluster.local/',
   );
+  assert.equal(
+    await outcome({ ref: { ...ref, apiVersion: 'v1', name: 'plain' }, CACerts: 'PEM' }),
+    'https://plain.default.svc.cluster.local/',
+  );
+  const addresses = ['https', 'http'].map((name) => ({ name, url: `${name}://broker/default/in` }));
+  answer = { status: { address: { url: 'http://broker/default/in' }, addresses } };
+  assert.equal(await outcome({ ref }), 'https://broker/default/in');
+  assert.equal(await outcome({ ref: { ...ref, address: 'http' } }), 'http://broker/default/in');
+  assert.match(await outcome({ ref: { ...ref, address: 'typo' } }), /no entry with the name typo/);
   assert.match(await outcome({ ref: { ...ref, namespace: 'other' } }), /must be in the namespace default/);
   assert.match(
     await outcome({ uri: 'https://me:secret@sink.test' }),

@@ -3,8 +3,14 @@ import type { MysqlSource, MysqlSourceSpec, SinkAddress } from '../../api/source
 import { Permanent } from '../../errors.ts';
 import type { Cluster } from '../../kubernetes/client-interface.ts';
 
+interface Address {
+  readonly name?: string;
+  readonly url?: string;
+  readonly CACerts?: string;
+}
+
 interface Addressable {
-  readonly status?: { readonly address?: { readonly url?: string; readonly CACerts?: string } };
+  readonly status?: { readonly address?: Address; readonly addresses?: readonly Address[] };
 }
 
 /** The destination has no usable address. The message names its field. */
@@ -38,13 +44,13 @@ async function resolve(
   namespace: string,
   lookup: SinkLookup,
 ): Promise<SinkAddress> {
-  const address = ref && (await addressOf(`${field}.ref`, ref, namespace, lookup));
+  const address = ref && (await addressOf(`${field}.ref`, ref, namespace, lookup, Boolean(CACerts)));
   const url = URL.parse(uri, address?.url);
   if (!url || !/^https?:$/.test(url.protocol))
     throw new NoSink(`${field} has no valid URL that begins with http:// or https://.`);
   // Everybody who may read the source would see the password in its status.
   if (url.username || url.password) throw new NoSink(`${field}.uri must not have a user name or a password.`);
-  const authorities = CACerts ?? address?.CACerts;
+  const authorities = CACerts || address?.CACerts;
   return { url: url.href, ...(authorities && { authorities }) };
 }
 
@@ -53,6 +59,7 @@ async function addressOf(
   ref: NonNullable<MysqlSourceSpec['sink']['ref']>,
   namespace: string,
   { cluster, clusterDomain = 'cluster.local', signal }: SinkLookup,
+  hasAuthorities: boolean,
 ): Promise<{ readonly url: string; readonly CACerts?: string }> {
   if (ref.namespace && ref.namespace !== namespace)
     throw new NoSink(`${field} must be in the namespace ${namespace}. Use uri for a sink elsewhere.`);
@@ -65,8 +72,21 @@ async function addressOf(
   });
   if (!found) throw new NoSink(`${named}, which does not exist.`);
   if (ref.apiVersion === 'v1' && ref.kind === 'Service')
-    return { url: `http://${ref.name}.${namespace}.svc.${clusterDomain}` };
-  const { url, CACerts } = (found as Addressable).status?.address ?? {};
+    return { url: `${hasAuthorities ? 'https' : 'http'}://${ref.name}.${namespace}.svc.${clusterDomain}` };
+  return listedAddress(found as Addressable, ref.address, named);
+}
+
+function listedAddress(
+  { status }: Addressable,
+  name: string | undefined,
+  named: string,
+): Address & { url: string } {
+  const listed = Array.isArray(status?.addresses) ? status.addresses : [];
+  // A Broker that offers both schemes lists https first, and keeps http in `address`.
+  const chosen = name ? listed.find((one) => one?.name === name) : (listed[0] ?? status?.address);
+  if (name && !chosen)
+    throw new NoSink(`${named}, whose status.addresses has no entry with the name ${name}.`);
+  const { url, CACerts } = chosen ?? {};
   if (typeof url !== 'string') throw new NoSink(`${named}, which has no status.address.url yet.`);
   return { url, ...(typeof CACerts === 'string' && { CACerts }) };
 }
