@@ -23,6 +23,31 @@ export interface SourcePosition {
   /** The last of those that the source has read. */
   readonly last?: KnownTransaction | undefined;
   readonly partial?: PartlyDelivered | undefined;
+  /** Legacy (data of 4e1b551): That release did not record this, so the present spec counts as the last. */
+  readonly hidden?: HiddenRecord | undefined;
+}
+
+/** The lists of a spec that keep data out of the events. */
+export interface Exclusions {
+  readonly excludeTables: readonly string[];
+  readonly excludeColumns: readonly string[];
+  readonly includeColumns: readonly string[];
+}
+
+/** The hidden columns of one table, in lower case: those in `excluded`, and all that `included` lacks. */
+export interface ColumnMask {
+  readonly excluded: readonly string[];
+  readonly included?: readonly string[];
+}
+
+/** What must stay out of the events from a position on. */
+export interface HiddenRecord {
+  /** The exclusions with which the source has last read the log. */
+  readonly exclusions: Exclusions;
+  /** Earlier exclusions, each with the GTID set of the transactions to which it still applies. */
+  readonly former?: readonly (Exclusions & { readonly until: string })[];
+  /** The columns that hold hidden values under a name which the spec lacks, by `DATABASE.TABLE`. */
+  readonly renamed?: Readonly<Record<string, ColumnMask>>;
 }
 
 /** A transaction of which only the first events have been delivered. */

@@ -41,6 +41,7 @@ const STOP_REASONS = {
   MysqlRestored: 'the Mysql was restored, has lost transactions or was created again',
   EventRejected: 'the sink has refused an event, and no dead-letter sink has taken it',
   NotDecodable: 'a transaction has a change that cannot be sent as exact rows',
+  ColumnRenamed: 'an excluded column or its table has got another name, under which it would be sent',
   PositionLost: "the ConfigMap with the source's position was deleted or damaged",
 } as const;
 
@@ -138,7 +139,9 @@ export interface SinkAddress {
 export interface SourceSettings extends MysqlRef {
   readonly mysqlUid: string;
   readonly tables: readonly string[];
+  readonly excludeTables: readonly string[];
   readonly excludeColumns: readonly string[];
+  readonly includeColumns: readonly string[];
   readonly extensions: Readonly<Record<string, string>>;
   readonly sink: SinkAddress;
   readonly deadLetterSink?: SinkAddress;

@@ -4,11 +4,13 @@ import { eventSourceOf, SOURCE_EVENT_TYPES, type SourceSettings } from '../api/s
 import { TYPE_AT } from '../mysql/binlog/event-format.ts';
 import type { Transaction } from '../mysql/binlog/gtid-event.ts';
 import { PARTIAL_UPDATE, ROW_KINDS, rowsIn, type TableMap } from '../mysql/binlog/row-images.ts';
+import { hides } from './log/column-mask.ts';
 import type { CommittedChange } from './log/committed-changes.ts';
-import type { Selection } from './log/selection.ts';
+import type { ColumnRules } from './log/hidden-columns.ts';
 import type { DdlEntry, RowsEntry } from './log/statement-entries.ts';
 import { MAX_ROW_BYTES } from './log/transaction-reader.ts';
 import { gtidOf } from './position.ts';
+import { ColumnsExposed } from './stop.ts';
 import { RowEncoder } from './values/row-encoder.ts';
 import type { Charsets } from './values/text.ts';
 
@@ -49,25 +51,23 @@ export const eventId = (
 export class EventBuilder {
   readonly #source: string;
   readonly #extensions: Readonly<Record<string, string>>;
-  readonly #selection: Selection;
   readonly #charsets: Charsets;
-  readonly #encoders = new WeakMap<TableMap, RowEncoder>();
+  readonly #encoders = new WeakMap<TableMap, { rules: ColumnRules; encoder: RowEncoder }>();
 
-  constructor(settings: SourceSettings, selection: Selection, charsets: Charsets) {
+  constructor(settings: SourceSettings, charsets: Charsets) {
     this.#source = eventSourceOf(settings);
     this.#extensions = Object.fromEntries(
       Object.entries(settings.extensions).map(([name, value]) => [name, headerText(value)]),
     );
-    this.#selection = selection;
     this.#charsets = charsets;
   }
 
   /** Yields a change's events in order. Throws if its rows cannot be told apart. */
-  eventsOf(change: CommittedChange): Iterable<PendingEvent> {
-    return change.is === 'rows' ? this.#rowEvents(change) : [ddlEvent(change)];
+  eventsOf(change: CommittedChange, rules: ColumnRules): Iterable<PendingEvent> {
+    return change.is === 'rows' ? this.#rowEvents(change, rules) : [ddlEvent(change)];
   }
 
-  *#rowEvents({ map, event, isTooLarge }: RowsEntry): Generator<PendingEvent> {
+  *#rowEvents({ map, event, isTooLarge }: RowsEntry, rules: ColumnRules): Generator<PendingEvent> {
     const type = event.readUInt8(TYPE_AT);
     const kind = ROW_KINDS[type] ?? 'update';
     if (isTooLarge)
@@ -76,7 +76,7 @@ export class EventBuilder {
       yield {
         kind,
         fields: async () => {
-          const encoder = this.#encoderOf(map);
+          const encoder = this.#encoderOf(map, rules);
           if (type === PARTIAL_UPDATE && encoder.jsonPlaces.some((place) => row.after?.[place]))
             throw new Error('it has only a part of a JSON value, because of binlog_row_value_options');
           return encoder.fieldsOf(row);
@@ -84,12 +84,14 @@ export class EventBuilder {
       };
   }
 
-  #encoderOf(map: TableMap): RowEncoder {
+  #encoderOf(map: TableMap, rules: ColumnRules): RowEncoder {
     const known = this.#encoders.get(map);
-    if (known) return known;
-    const isExcluded = (column: string): boolean => this.#selection.excludes(map.database, map.table, column);
-    const encoder = new RowEncoder(map, isExcluded, this.#charsets);
-    this.#encoders.set(map, encoder);
+    if (known?.rules === rules) return known.encoder;
+    const mask = rules.maskOf(map);
+    const encoder = new RowEncoder(map, (column) => hides(mask, column), this.#charsets);
+    const exposed = rules.exposedAmong(map, encoder.names);
+    if (exposed.length > 0) throw new ColumnsExposed(map, exposed);
+    this.#encoders.set(map, { rules, encoder });
     return encoder;
   }
 

@@ -47,7 +47,7 @@ export function discontinuity(
   if (!isSameHistory || !contains(executed, position.done))
     return {
       stop: restored(position, 'The Mysql was restored or created anew, or has given up lost transactions.'),
-      next: Position.after(executed, mysqlUid),
+      next: Position.after(executed, mysqlUid, position),
     };
   const message =
     'The Mysql was created again, on volumes that have all transactions that the source has read.';

@@ -3,6 +3,7 @@
  * the entries of the spec that match no table or column.
  */
 import type { SourceSettings } from '../api/source.ts';
+import type { Exclusions } from '../api/source-record.ts';
 import { shownTable } from '../mysql/sql/catalog.ts';
 import { quoteText } from '../mysql/sql/quote.ts';
 import type { Session } from '../mysql/sql/session.ts';
@@ -16,7 +17,7 @@ const sentence = (start: string, names: readonly string[]): string[] =>
 
 export async function findWarnings(
   server: Session,
-  { tables, excludeColumns }: Pick<SourceSettings, 'tables' | 'excludeColumns'>,
+  settings: Pick<SourceSettings, 'tables' | keyof Exclusions>,
   selection: Selection,
 ): Promise<string[]> {
   const exists = async (view: string, [database, table, column]: readonly string[]): Promise<boolean> => {
@@ -28,15 +29,22 @@ export async function findWarnings(
     const where = conditions.filter(Boolean).join(' AND ');
     return (await server.query(`SELECT 1 FROM information_schema.${view} WHERE ${where} LIMIT 1`)).length > 0;
   };
-  const [noTable, noColumn]: [string[], string[]] = [[], []];
-  for (const name of tables) if (!(await exists('TABLES', splitTable(name)))) noTable.push(name);
-  for (const name of excludeColumns) if (!(await exists('COLUMNS', splitColumn(name)))) noColumn.push(name);
+  const unmatched: string[] = [];
+  for (const field of ['excludeColumns', 'includeColumns', 'excludeTables', 'tables'] as const) {
+    const isColumn = field.endsWith('Columns');
+    const names: string[] = [];
+    for (const name of settings[field])
+      if (!(await (isColumn ? exists('COLUMNS', splitColumn(name)) : exists('TABLES', splitTable(name)))))
+        names.push(name);
+    unmatched.push(
+      ...sentence(`These entries of spec.${field} match no ${isColumn ? 'column' : 'table'}`, names),
+    );
+  }
   return [
-    ...sentence('These entries of spec.excludeColumns match no column', noColumn),
-    ...sentence('These entries of spec.tables match no table', noTable),
+    ...unmatched,
     ...sentence(
       'Foreign keys change rows of these tables without an event, because the server does not log cascades',
-      await cascadingTables(server, tables, selection),
+      await cascadingTables(server, settings.tables, selection),
     ),
   ];
 }

@@ -169,7 +169,7 @@ export class PrimaryFollower {
     if (!this.position || this.#startsAnew) {
       if (!this.#startsAnew && start && 'lostIn' in start) throw positionLost(start.lostIn);
       if (!state.logsColumnNames) throw new Error('the primary has not got binlog_row_metadata=FULL yet');
-      this.position = Position.after(state.executed, settings.mysqlUid);
+      this.position = Position.after(state.executed, settings.mysqlUid, this.position);
       [this.#startsAnew, this.#isSaved] = [false, false];
     }
     const broken = discontinuity(this.position, state, settings.mysqlUid);
@@ -177,6 +177,9 @@ export class PrimaryFollower {
     if (broken) [this.position, this.#isSaved] = [broken.next, false];
     if (!contains(state.executed, this.position.done))
       throw new PrimaryBehind('the primary has not applied all transactions that the source has read');
+    const hidden = this.position.hidden.under(settings, state.executed);
+    this.#isSaved &&= hidden === this.position.hidden;
+    this.position.hidden = hidden;
     if (!this.#isSaved) await save();
     this.#isSaved = true;
     return this.position;

@@ -5,6 +5,7 @@ import { GtidSetBuilder } from '../mysql/binlog/gtid-set-builder.ts';
 import { timelineOf } from '../mysql/group/timeline-marker-gtids.ts';
 import { formatGtidSet, type GtidSet, has, parseGtidSet, union } from '../mysql/gtid.ts';
 import type { Step } from './log/committed-changes.ts';
+import { HiddenColumns } from './log/hidden-columns.ts';
 
 export const gtidOf = ({ source, number }: Transaction): string => `${source}:${number}`;
 
@@ -19,28 +20,33 @@ const knownAs = (transaction: Transaction, isViewChange = false): KnownTransacti
 const contradict = (known: KnownTransaction | undefined, met: KnownTransaction): boolean =>
   known?.gtid === met.gtid && known.committedAt !== met.committedAt;
 
+const NO_EXCLUSIONS = { excludeTables: [], excludeColumns: [], includeColumns: [] };
+
 type PartialTransaction = KnownTransaction & { readonly events: Map<string, number>; isSkipped?: boolean };
 
 export class Position {
   readonly mysqlUid: string;
   readonly timeline: string;
   last: KnownTransaction | undefined;
+  hidden: HiddenColumns;
   #earlier: GtidSet;
   /** The transactions that were added since `done` was last read, because a union for each would be slow. */
   #added = new GtidSetBuilder();
   #partial: PartialTransaction | undefined;
 
-  constructor({ mysqlUid, timeline, done, last, partial }: SourcePosition) {
+  constructor({ mysqlUid, timeline, done, last, partial, hidden }: SourcePosition) {
     this.mysqlUid = mysqlUid;
     this.timeline = timeline;
     this.last = last;
+    this.hidden = new HiddenColumns(hidden ?? { exclusions: NO_EXCLUSIONS });
     this.#earlier = parseGtidSet(done);
     this.#partial = partial && { ...partial, events: new Map(Object.entries(partial.events)) };
   }
 
-  /** Returns the position at the present end of a server's log. */
-  static after(executed: GtidSet, mysqlUid: string): Position {
-    return new Position({ mysqlUid, timeline: timelineOf(executed), done: formatGtidSet(executed) });
+  /** Returns the position at the present end of a server's log, which keeps what `former` has hidden. */
+  static after(executed: GtidSet, mysqlUid: string, former?: Position): Position {
+    const hidden = former?.hidden.recordAt(executed);
+    return new Position({ mysqlUid, timeline: timelineOf(executed), done: formatGtidSet(executed), hidden });
   }
 
   get done(): GtidSet {
@@ -106,6 +112,14 @@ export class Position {
   toJSON(): SourcePosition {
     const { mysqlUid, timeline, last } = this;
     const partial = this.#partial && { ...this.#partial, events: Object.fromEntries(this.#partial.events) };
-    return { mysqlUid, timeline, done: formatGtidSet(this.done), last, partial };
+    const { done } = this;
+    return {
+      mysqlUid,
+      timeline,
+      done: formatGtidSet(done),
+      last,
+      partial,
+      hidden: this.hidden.recordAt(done),
+    };
   }
 }

@@ -38,7 +38,7 @@ export interface LogReading extends LogChoice {
 /** Resolves when the server ends the dump. Throws Stop, or the error that has ended the connection. */
 export async function readLog(reading: LogReading): Promise<void> {
   const { settings, position, selection, target, session, state, only, signal } = reading;
-  const builder = new EventBuilder(settings, selection, await readCharsets(session, target, signal));
+  const builder = new EventBuilder(settings, await readCharsets(session, target, signal));
   const isIgnored = (transaction: Transaction): boolean =>
     position.has(transaction) || (only !== undefined && !has(only, transaction.source, transaction.number));
   const sender = new TransactionSender({ ...reading, builder, skip: settings.skip, isIgnored });

@@ -6,7 +6,7 @@ import { type EventBuilder, eventId, subjectOf } from './build-events.ts';
 import type { CommittedChange, Step } from './log/committed-changes.ts';
 import { gtidOf, type Position } from './position.ts';
 import { ConversionFailed } from './server.ts';
-import { Stop, stopId } from './stop.ts';
+import { ColumnsExposed, Stop, stopId } from './stop.ts';
 
 export interface SenderOptions {
   readonly position: Position;
@@ -38,22 +38,27 @@ export class TransactionSender {
     }
     const transaction = this.#transaction;
     if (!transaction) return;
-    if (step.is === 'end') this.#options.position.addTransaction(transaction, step.isViewChange);
+    const { position } = this.#options;
+    if (step.is === 'end') position.addTransaction(transaction, step.isViewChange);
     else if (step.is === 'obstacle') this.#stopUnlessSkipped(transaction, step.why);
+    else if (step.is === 'renames') position.hidden = position.hidden.following(step.renames, transaction);
     else if (step.is === 'rows' || step.is === 'ddl') await this.#sendChange(transaction, step);
   }
 
   async #sendChange(transaction: Transaction, change: CommittedChange): Promise<void> {
     const { position, builder } = this.#options;
     const subject = subjectOf(change);
+    const rules = position.hidden.rulesFor(transaction);
+    if (change.is === 'rows' && rules.hidesTable(change.map)) return;
     const undecodable = (error: unknown): undefined => {
       if (error instanceof ConversionFailed) throw error;
+      if (error instanceof ColumnsExposed) this.#stopAtExposed(transaction, error);
       this.#stopUnlessSkipped(transaction, `a row of ${subject} cannot be decoded: ${messageOf(error)}`);
     };
     // Each event is built while the one before it is on its way, but is sent only after that one.
     let previous: Promise<void> | undefined;
     try {
-      for (const pending of guarded(builder.eventsOf(change), undecodable)) {
+      for (const pending of guarded(builder.eventsOf(change, rules), undecodable)) {
         const number = (this.#numbers.get(subject) ?? 0) + 1;
         this.#numbers.set(subject, number);
         if (number <= position.delivered(transaction, subject)) continue;
@@ -80,6 +85,16 @@ export class TransactionSender {
     if (id === skip) return onSkipped(message);
     const skipping = 'To send it again, and to leave it out if it is refused again';
     throw new Stop('EventRejected', id, message, skipping);
+  }
+
+  /** If the user allows the columns to be sent, this ends the connection, so that the row is read again. */
+  #stopAtExposed(transaction: Transaction, exposed: ColumnsExposed): never {
+    const { position, skip, onSkipped } = this.#options;
+    const id = stopId(position.timeline, gtidOf(transaction), exposed.message);
+    if (id !== skip) throw new Stop('ColumnRenamed', id, exposed.message, 'To send those values instead');
+    position.hidden = position.hidden.releasing(exposed.table);
+    onSkipped(exposed.message);
+    throw exposed;
   }
 
   #stopUnlessSkipped(transaction: Transaction, why: string): void {

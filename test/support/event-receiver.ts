@@ -19,13 +19,17 @@ export class Receiver implements AsyncDisposable {
   readonly accepted: Received[] = [];
   /** The ids of all requests. */
   readonly attempts: string[] = [];
+  /** The headers and the body of all requests, as text. */
+  readonly requests: string[] = [];
   /** Returns the status with which to answer, or undefined after it has dealt with the response itself. */
   answer: (event: Received, response: ServerResponse) => number | undefined = () => 202;
   readonly #server = createServer((request, response) => {
     const chunks: Buffer[] = [];
     request.on('data', (chunk: Buffer) => chunks.push(chunk));
     request.on('end', () => {
-      const event = eventIn(request.headers, Buffer.concat(chunks).toString());
+      const body = Buffer.concat(chunks).toString();
+      this.requests.push(`${request.rawHeaders.join(' ')} ${body}`);
+      const event = eventIn(request.headers, body);
       this.attempts.push(event.id);
       const status = this.answer(event, response);
       if (status === undefined) return;

@@ -176,14 +176,17 @@ function millisecondsOf(duration: string): number {
 }
 
 function sourceSettings({ source, mysql, sinks }: SourceContext): SourceSettings {
-  const { tables, excludeColumns = [], ceOverrides, delivery = {} } = source.spec;
+  const { tables, excludeTables = [], excludeColumns = [], includeColumns = [] } = source.spec;
+  const { ceOverrides, delivery = {} } = source.spec;
   const { retry, backoffPolicy = 'exponential', backoffDelay = 'PT0.2S', timeout = 'PT30S' } = delivery;
   const skip = skipOf(source);
   return {
     ...refOf(source),
     mysqlUid: mysql.metadata.uid,
     tables,
+    excludeTables,
     excludeColumns,
+    includeColumns,
     extensions: ceOverrides?.extensions ?? {},
     ...sinks,
     ...(retry !== undefined && { retries: retry }),

@@ -4,7 +4,7 @@
  */
 import type { Transaction } from '../../mysql/binlog/gtid-event.ts';
 import type { Selection } from './selection.ts';
-import type { DdlEntry, Obstacle, RowsEntry } from './statement-entries.ts';
+import type { DdlEntry, Obstacle, RenamesEntry, RowsEntry } from './statement-entries.ts';
 import { type LogEntry, TransactionReader } from './transaction-reader.ts';
 
 export type CommittedChange = RowsEntry | DdlEntry;
@@ -12,6 +12,7 @@ export type CommittedChange = RowsEntry | DdlEntry;
 export type Step =
   | { readonly is: 'begin'; readonly transaction: Transaction }
   | CommittedChange
+  | RenamesEntry
   | Obstacle
   | { readonly is: 'end'; readonly isViewChange: boolean }
   /** Everything that has arrived so far is dealt with, and no transaction is half read. */

@@ -1,5 +1,6 @@
-/** Decides which tables and columns a source sends, by spec.tables and spec.excludeColumns. */
+/** Decides which tables a source sends, by spec.tables and spec.excludeTables. */
 import type { SourceSettings } from '../../api/source.ts';
+import { isWorkingTable } from './working-tables.ts';
 
 /** Splits `DATABASE.TABLE`. A table's name may have dots, but a database's may not. */
 export function splitTable(name: string): [database: string, table: string] {
@@ -21,15 +22,14 @@ export class Selection {
 
   /** `ignoresCase` is true for a server with lower_case_table_names. */
   constructor(
-    { tables, excludeColumns }: Pick<SourceSettings, 'tables' | 'excludeColumns'>,
+    { tables, excludeTables }: Pick<SourceSettings, 'tables' | 'excludeTables'>,
     ignoresCase: boolean,
   ) {
     this.#fold = ignoresCase ? (name) => name.toLowerCase() : (name) => name;
     this.#tables = new Set(tables.map((name) => this.keyOf(...splitTable(name))));
     this.#databases = new Set(tables.map((name) => this.#fold(splitTable(name)[0])));
-    // An exclusion ignores case on every server, because a column that leaks is worse than one that is
-    // missed.
-    this.#excluded = new Set(excludeColumns.map((name) => splitColumn(name.toLowerCase()).join('\0')));
+    // An exclusion ignores case on every server, because a table that leaks is worse than one that is missed.
+    this.#excluded = new Set(excludeTables.map((name) => name.toLowerCase()));
   }
 
   /** Returns a text that is equal for two names of the same table. */
@@ -42,10 +42,9 @@ export class Selection {
   }
 
   has(database: string, table: string): boolean {
-    return [table, '*'].some((name) => this.#tables.has(this.keyOf(database, name)));
-  }
-
-  excludes(database: string, table: string, column: string): boolean {
-    return [table, '*'].some((name) => this.#excluded.has([database, name, column].join('\0').toLowerCase()));
+    const isSelected =
+      this.#tables.has(this.keyOf(database, table)) ||
+      (this.#tables.has(this.keyOf(database, '*')) && !isWorkingTable(table));
+    return isSelected && !this.#excluded.has(`${database}.${table}`.toLowerCase());
   }
 }

@@ -3,6 +3,7 @@ import type { Change } from '../../api/history.ts';
 import { decodeName, withActualCharset } from '../../mysql/binlog/client-charset.ts';
 import type { RawStatement } from '../../mysql/binlog/query-event.ts';
 import type { TableMap } from '../../mysql/binlog/row-images.ts';
+import { type Rename, renamesIn } from './renames.ts';
 import type { Selection } from './selection.ts';
 
 /** The rows of one row event. */
@@ -31,10 +32,17 @@ export interface Obstacle {
   readonly why: string;
 }
 
+/** DDL that gives tables or columns other names, whether they are selected or not. */
+export interface RenamesEntry {
+  readonly is: 'renames';
+  readonly renames: readonly Rename[];
+}
+
 /** A part of a transaction that matters to a source. */
 export type Entry =
   | RowsEntry
   | DdlEntry
+  | RenamesEntry
   | Obstacle
   | { readonly is: 'rollback' }
   | { readonly is: 'xaStart' }
@@ -57,10 +65,12 @@ export function entriesOfStatement(
   if (ddl.some(({ verb, database }) => /^\w+ (TABLE|DATABASE|INDEX)$/.test(verb ?? '') && !database))
     return [{ is: 'obstacle', why: 'it has DDL whose tables cannot be read from its text' }];
   const targets = selectedTargets(ddl, selection);
-  if (targets.size === 0) return [];
+  const renames = renamesIn(statement, ddl);
+  const first: Entry[] = renames.length > 0 ? [{ is: 'renames', renames }] : [];
+  if (targets.size === 0) return first;
   const { bytes, collation, database: defaultDatabase } = withActualCharset(statement);
   const text = isWhole ? decodeName(bytes.toString('latin1'), collation) : undefined;
-  return Array.from(targets.values(), (target) => ({ is: 'ddl', ...target, text, defaultDatabase }));
+  return first.concat(Array.from(targets.values(), (one) => ({ is: 'ddl', ...one, text, defaultDatabase })));
 }
 
 type DdlTarget = Pick<DdlEntry, 'verb' | 'database' | 'table'>;

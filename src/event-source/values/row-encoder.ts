@@ -12,6 +12,8 @@ interface SentColumn {
 }
 
 export class RowEncoder {
+  /** The names of all columns, also of those that are not sent. */
+  readonly names: readonly string[];
   /** The places of the JSON columns that are sent. */
   readonly jsonPlaces: readonly number[];
   readonly #columns: readonly SentColumn[];
@@ -20,6 +22,7 @@ export class RowEncoder {
   /** Throws if a column that is to be sent cannot be decoded. */
   constructor(map: TableMap, isExcluded: (column: string) => boolean, charsets: Charsets) {
     const { columns, key } = describeTable(map);
+    this.names = columns.map(({ name }) => name);
     this.#columns = columns.flatMap((column, place) =>
       isExcluded(column.name)
         ? []

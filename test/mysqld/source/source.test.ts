@@ -12,43 +12,27 @@ import { Random, SEED } from '../../support/random.ts';
 import { executedOn } from '../support/content.ts';
 import { columnTypes } from '../support/copy-values.ts';
 import { select } from '../support/defaults.ts';
-import { Machine } from '../support/group.ts';
+import type { Machine } from '../support/group.ts';
 import { atLeast, noMysqld, without } from '../support/installation.ts';
 import type { Pod } from '../support/pod.ts';
 import { fuzzDecoder } from '../support/source/fuzz.ts';
 import { historyOf, TYPED_JSON } from '../support/source/histories.ts';
 import { Mirror } from '../support/source/mirror.ts';
-import { prepareForSources, SourceRig } from '../support/source/rig.ts';
+import { sourceOnNewDatabase, standaloneForSources } from '../support/source/own-database.ts';
 
 describe('a source', { skip: noMysqld || without('sources', '8.0.20') }, () => {
   let machine: Machine;
   let primary: Pod;
-  let databases = 0;
 
   before(async () => {
-    machine = await Machine.create();
-    // Only the SQL layer's foreign keys have events for cascades. The other kind is tested in
-    // upgrade/foreign-keys.test.ts.
-    machine.settings = ['loose_innodb_native_foreign_keys = OFF'];
-    primary = await machine.started(0);
-    await primary.sql('SET GLOBAL read_only = OFF');
-    await prepareForSources(primary);
+    ({ machine, primary } = await standaloneForSources());
   });
   after(() => machine?.[Symbol.asyncDispose]());
 
-  /** Starts a source on a new database, which has the table `t` and whatever the statements add. */
   async function aSource(...statements: string[]) {
-    const name = `app${++databases}`;
-    const sql = (...all: string[]) => primary.sql(`USE ${name}`, ...all);
-    await primary.sql(`CREATE DATABASE ${name}`);
-    await sql('CREATE TABLE t (id INT PRIMARY KEY, v LONGTEXT)', ...statements);
-    const rig = await SourceRig.streaming({ primary, members: [primary] }, `${name}.*`);
-    const insert = (...ids: number[]) => sql(`INSERT INTO t (id) VALUES ${ids.map((id) => `(${id})`)}`);
-    const sent = async () => {
-      await rig.caughtUp();
-      return rig.receiver.accepted.map(({ data }) => data.key?.id);
-    };
-    return Object.assign(rig, { name, sql, insert, sent });
+    const source = await sourceOnNewDatabase(primary, ...statements);
+    await source.stream();
+    return source;
   }
 
   test('sends every value of every type and character set exactly, and its decoder survives damaged input', async () => {

@@ -106,7 +106,7 @@ describe('a Mysql whose data have run with the foreign keys of the SQL layer', {
       ssl: { rejectUnauthorized: false },
       timeout: 60_000,
     });
-    const settings = { tables: ['app.*'], excludeColumns: [] };
+    const settings = { tables: ['app.*'], excludeTables: [], excludeColumns: [], includeColumns: [] };
     const warnings = await findWarnings(server, settings, new Selection(settings, false));
     assert.match(warnings.join(), /without an event.*: app\.c\.$/);
   });

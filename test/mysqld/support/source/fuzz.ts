@@ -4,6 +4,7 @@ import { crc32 } from 'node:zlib';
 import type { SourceSettings } from '../../../../src/api/source.ts';
 import { EventBuilder } from '../../../../src/event-source/build-events.ts';
 import { committedChanges } from '../../../../src/event-source/log/committed-changes.ts';
+import { HiddenColumns } from '../../../../src/event-source/log/hidden-columns.ts';
 import { Selection } from '../../../../src/event-source/log/selection.ts';
 import {
   BOUNDARY_EVENTS,
@@ -46,10 +47,11 @@ async function decode(stream: Buffer, settings: SourceSettings): Promise<string[
   const names = new Map(
     Array.from({ length: 400 }, (_, id) => [id, ['utf8mb4', 'binary', 'utf16', 'latin1'][id % 4] ?? '']),
   );
-  const builder = new EventBuilder(settings, selection, {
+  const builder = new EventBuilder(settings, {
     names,
     convert: async (bytes) => bytes.toString('latin1'),
   });
+  const rules = new HiddenColumns({ exclusions: settings }).rulesFor();
   const found: string[] = [];
   let chars = 0;
   const chunks = (async function* () {
@@ -59,7 +61,7 @@ async function decode(stream: Buffer, settings: SourceSettings): Promise<string[
   for await (const step of committedChanges(chunks, selection)) {
     if (step.is === 'obstacle') throw new Error(step.why);
     hasEnded ||= step.is === 'end';
-    for (const { fields } of step.is === 'rows' || step.is === 'ddl' ? builder.eventsOf(step) : []) {
+    for (const { fields } of step.is === 'rows' || step.is === 'ddl' ? builder.eventsOf(step, rules) : []) {
       const text = `{${await fields()}}`;
       chars += text.length;
       assert.ok(chars < MAX_OUTPUT_CHARS, 'the decoder has no end');

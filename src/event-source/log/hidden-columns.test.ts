@@ -1,0 +1,106 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { changesOf, rawStatement, UUID } from '../../../test/support/undo-tables.ts';
+import type { Exclusions } from '../../api/source-record.ts';
+import { EMPTY, parseGtidSet } from '../../mysql/gtid.ts';
+import { hides } from './column-mask.ts';
+import { HiddenColumns } from './hidden-columns.ts';
+import { renamesIn, reversed } from './renames.ts';
+import { Selection } from './selection.ts';
+
+const NONE = { excludeTables: [], excludeColumns: [], includeColumns: [] };
+const SECRET = { ...NONE, excludeColumns: ['shop.c.secret'] };
+const ALLOWED = { ...NONE, includeColumns: ['shop.c.id', 'shop.c.name'] };
+const COLUMNS = ['id', 'name', 'secret', 'other'];
+
+const renamesOf = (statements: readonly string[]) =>
+  statements.flatMap((text) => renamesIn(rawStatement(text), changesOf(text)));
+const after = (exclusions: Exclusions, ...statements: string[]) =>
+  new HiddenColumns({ exclusions }).following(renamesOf(statements));
+const exposedIn = (hidden: HiddenColumns, table: string) =>
+  hidden.rulesFor().exposedAmong({ database: 'shop', table }, COLUMNS).join(' ');
+
+test('a hidden column is followed through renames and copies of itself and of its table', () => {
+  for (const [exclusions, statements, table, exposed] of [
+    [SECRET, ['ALTER TABLE c RENAME COLUMN SECRET TO Other'], 'c', 'other'],
+    [SECRET, ['ALTER TABLE c CHANGE secret name TEXT, CHANGE name secret TEXT'], 'c', 'name'],
+    [SECRET, ['ALTER TABLE c RENAME COLUMN name TO other'], 'c', ''],
+    [SECRET, ['RENAME TABLE c TO d'], 'd', 'secret'],
+    [SECRET, ['ALTER TABLE c RENAME COLUMN secret TO other, RENAME TO d'], 'd', 'secret other'],
+    [
+      SECRET,
+      ['RENAME TABLE c TO x.t', 'ALTER TABLE x.t CHANGE secret other TEXT', 'RENAME TABLE x.t TO c'],
+      'c',
+      'other',
+    ],
+    [
+      SECRET,
+      ['ALTER TABLE __c_new CHANGE secret other TEXT', 'RENAME TABLE c TO _c_old, __c_new TO c'],
+      'c',
+      'other',
+    ],
+    [SECRET, ['ALTER TABLE _c_gho ADD other INT', 'RENAME TABLE c TO _c_del, _c_gho TO c'], 'c', ''],
+    [SECRET, ['CREATE TABLE IF NOT EXISTS d (LIKE shop.c)'], 'd', 'secret'],
+    [SECRET, ['CREATE TABLE `d` (`secret` text) START TRANSACTION'], 'd', 'secret'],
+    [SECRET, ["CREATE TABLE d (secret TEXT) COMMENT 'START TRANSACTION'"], 'd', ''],
+    [SECRET, ['RENAME TABLE c TO d', 'DROP TABLE d'], 'd', ''],
+    [{ ...NONE, excludeColumns: ['shop.*.secret'] }, ['RENAME TABLE c TO d'], 'd', ''],
+    [ALLOWED, ['ALTER TABLE c RENAME COLUMN secret TO other'], 'c', ''],
+    [ALLOWED, ['ALTER TABLE c DROP name, RENAME COLUMN secret TO name'], 'c', 'name'],
+    [ALLOWED, ['RENAME TABLE c TO d'], 'd', 'secret other'],
+    [{ ...NONE, excludeTables: ['shop.c'] }, ['RENAME TABLE c TO d'], 'd', COLUMNS.join(' ')],
+  ] as const) {
+    assert.equal(exposedIn(after(exclusions, ...statements), table), exposed, statements.join('; '));
+    const last = statements.at(-1) ?? '';
+    assert.equal(exposedIn(after(exclusions, ...statements, last), table), exposed, `${last} twice`);
+  }
+});
+
+test('a renamed column is no longer exposed once the spec hides it, or the user has released it', () => {
+  const renamed = after(SECRET, 'ALTER TABLE c RENAME COLUMN secret TO other');
+  const corrected = renamed.under({ ...NONE, excludeColumns: ['shop.c.other'] }, EMPTY);
+  assert.equal(corrected.recordAt(EMPTY).renamed, undefined);
+  assert.equal(exposedIn(renamed.releasing({ database: 'shop', table: 'C' }), 'c'), '');
+  assert.equal(exposedIn(new HiddenColumns(renamed.recordAt(EMPTY)).under(NONE, EMPTY), 'c'), 'other');
+});
+
+test("the names that today's hidden columns had earlier follow from the DDL in reverse", () => {
+  const ddl = renamesOf(['ALTER TABLE b RENAME COLUMN other TO secret', 'RENAME TABLE b TO c']);
+  assert.equal(exposedIn(after(SECRET).following(reversed(ddl)), 'b'), 'secret other');
+});
+
+test('exclusions that an edit has removed still hide the changes from before that edit, and no later ones', () => {
+  const executed = parseGtidSet(`${UUID}:1-5`);
+  for (const [former, next] of [
+    [SECRET, NONE],
+    [ALLOWED, NONE],
+    [ALLOWED, { ...NONE, includeColumns: [...ALLOWED.includeColumns, 'shop.c.secret'] }],
+    [{ ...NONE, excludeTables: ['shop.c'] }, NONE],
+  ] as const) {
+    const hidden = after(former).under(next, executed);
+    const isHiddenIn = (number: number) =>
+      hides(
+        hidden
+          .rulesFor({ source: UUID, number, committedAt: 0, origin: 1 })
+          .maskOf({ database: 'shop', table: 'c' }),
+        'secret',
+      );
+    assert.deepEqual([isHiddenIn(5), isHiddenIn(6)], [true, false]);
+    assert.deepEqual(
+      [hidden.recordAt(EMPTY).former?.length, hidden.recordAt(executed).former],
+      [1, undefined],
+    );
+  }
+});
+
+test('a wildcard selects neither an excluded table nor the working table of a tool, but a name does', () => {
+  const selection = new Selection(
+    { tables: ['shop.*', 'shop._mine_old'], excludeTables: ['shop.Log'] },
+    false,
+  );
+  const working = ['_c_new', '__c_old', '_c_gho', '_c_ghc', '_c_20270102030405_del', `_${'x'.repeat(63)}`];
+  const ofUndo = ['_undo_103d7c0f_3', '_undo_103d7c0f_new_orders'];
+  const others = ['c_new', '_prisma_migrations', '_mine_old'];
+  const selected = [...working, ...ofUndo, 'log', ...others].filter((table) => selection.has('shop', table));
+  assert.deepEqual(selected, others);
+});

@@ -1,0 +1,150 @@
+/**
+ * Knows which columns must not be sent at the source's place in the log. The spec alone does not say that: it
+ * has today's names and today's exclusions, but a change may be older than an edit or newer than a rename.
+ */
+import type { ColumnMask, Exclusions, HiddenRecord } from '../../api/source-record.ts';
+import type { Transaction } from '../../mysql/binlog/gtid-event.ts';
+import { contains, formatGtidSet, type GtidSet, has, parseGtidSet } from '../../mysql/gtid.ts';
+import {
+  beyond,
+  combined,
+  excludesTable,
+  hides,
+  maskOfDatabase,
+  maskOfTable,
+  OPEN_MASK,
+} from './column-mask.ts';
+import type { Rename, TableRef } from './renames.ts';
+import { originalsOf } from './working-tables.ts';
+
+const keyOf = ({ database, table }: TableRef): string => `${database}.${table}`.toLowerCase();
+
+/** True if `next` may let through something that `former` has hidden. */
+function mayUncover(former: Exclusions, next: Exclusions): boolean {
+  const lacksAny = (list: readonly string[], entries: readonly string[]): boolean =>
+    entries.some((entry) => !list.includes(entry));
+  const [allowed, nowAllowed] = [former.includeColumns, next.includeColumns];
+  return (
+    lacksAny(next.excludeTables, former.excludeTables) ||
+    lacksAny(next.excludeColumns, former.excludeColumns) ||
+    (allowed.length > 0 && (lacksAny(allowed, nowAllowed) || lacksAny(nowAllowed, allowed)))
+  );
+}
+
+/** The rules for the rows of one transaction. */
+export class ColumnRules {
+  readonly #exclusions: readonly Exclusions[];
+  readonly #renamed: ReadonlyMap<string, ColumnMask>;
+
+  constructor(exclusions: readonly Exclusions[], renamed: ReadonlyMap<string, ColumnMask>) {
+    this.#exclusions = exclusions;
+    this.#renamed = renamed;
+  }
+
+  hidesTable({ database, table }: TableRef): boolean {
+    return this.#exclusions.some((one) => excludesTable(one, database, table));
+  }
+
+  /** Returns the columns that the exclusions leave out of a table's events. */
+  maskOf({ database, table }: TableRef): ColumnMask {
+    return combined(...this.#exclusions.map((one) => maskOfTable(one, database, table)));
+  }
+
+  /** Returns those of a table's columns that would be sent, but may hold values of a hidden column. */
+  exposedAmong(table: TableRef, columns: readonly string[]): string[] {
+    const [renamed = OPEN_MASK, mask] = [this.#renamed.get(keyOf(table)), this.maskOf(table)];
+    return columns.filter((column) => hides(renamed, column) && !hides(mask, column));
+  }
+}
+
+export class HiddenColumns {
+  readonly #record: HiddenRecord;
+  readonly #renamed: ReadonlyMap<string, ColumnMask>;
+  readonly #formerUntil: readonly GtidSet[];
+  /** The rules by the former exclusions that are part of them, so that equal rules are the same object. */
+  readonly #rules = new Map<string, ColumnRules>();
+
+  constructor(record: HiddenRecord) {
+    this.#record = record;
+    this.#renamed = new Map(Object.entries(record.renamed ?? {}));
+    this.#formerUntil = (record.former ?? []).map(({ until }) => parseGtidSet(until));
+  }
+
+  /**
+   * Returns the state under the exclusions of the present spec. If those hide less, the former ones stay in
+   * force for the transactions `executed`, which were committed before the source has learned of the edit.
+   */
+  under({ excludeTables, excludeColumns, includeColumns }: Exclusions, executed: GtidSet): HiddenColumns {
+    const { exclusions: last, former = [] } = this.#record;
+    const exclusions = { excludeTables, excludeColumns, includeColumns };
+    const more = mayUncover(last, exclusions) ? [{ ...last, until: formatGtidSet(executed) }] : [];
+    return this.#with({ ...this.#record, exclusions, former: [...former, ...more] }, this.#renamed);
+  }
+
+  /** Returns the rules for a transaction's rows, or without one for rows that are read now. */
+  rulesFor(transaction?: Transaction): ColumnRules {
+    let key = '';
+    for (const until of this.#formerUntil)
+      key += Number(transaction !== undefined && has(until, transaction.source, transaction.number));
+    const known = this.#rules.get(key);
+    if (known) return known;
+    const former = (this.#record.former ?? []).filter((_, at) => key[at] === '1');
+    const rules = new ColumnRules([this.#record.exclusions, ...former], this.#renamed);
+    this.#rules.set(key, rules);
+    return rules;
+  }
+
+  /**
+   * Returns the state after DDL, or this object if that has changed nothing. An old name stays hidden too, so
+   * that following the same statement again after a restart loses nothing.
+   */
+  following(renames: readonly Rename[], transaction?: Transaction): HiddenColumns {
+    const rules = this.rulesFor(transaction);
+    const renamed = new Map(this.#renamed);
+    const own = (table: TableRef): ColumnMask =>
+      combined(rules.maskOf(table), renamed.get(keyOf(table)) ?? OPEN_MASK);
+    // An online schema change alters a working copy, and then gives it the original's name.
+    const hiddenIn = (ref: TableRef): ColumnMask =>
+      combined(own(ref), ...originalsOf(ref.table).map((table) => own({ ...ref, table })));
+    const hide = (table: TableRef, mask: ColumnMask): unknown =>
+      renamed.set(keyOf(table), combined(renamed.get(keyOf(table)) ?? OPEN_MASK, mask));
+    for (const rename of renames)
+      if (rename.of === 'dropped') renamed.delete(keyOf(rename.table));
+      else if (rename.of === 'columns') {
+        const mask = hiddenIn(rename.table);
+        const hidden = rename.columns.filter(({ from }) => hides(mask, from));
+        hide(rename.table, { excluded: hidden.map(({ to }) => to.toLowerCase()) });
+      } else {
+        const { from, to } = rename;
+        hide(to, from ? hiddenIn(from) : maskOfDatabase(this.#record.exclusions, to.database));
+      }
+    return this.#with(this.#record, renamed);
+  }
+
+  /** Returns the state in which a table's renamed columns may be sent. */
+  releasing(table: TableRef): HiddenColumns {
+    return this.#with(this.#record, new Map([...this.#renamed].filter(([key]) => key !== keyOf(table))));
+  }
+
+  /** Returns what to store once the source has got past the transactions `done`. */
+  recordAt(done: GtidSet): HiddenRecord {
+    const { exclusions, renamed } = this.#record;
+    const former = this.#record.former?.filter((_, at) => !contains(done, this.#formerUntil[at] ?? done));
+    return { exclusions, ...(former?.length && { former }), ...(renamed && { renamed }) };
+  }
+
+  /** Keeps of `renamed` only what the spec does not hide anyway. */
+  #with({ exclusions, former }: HiddenRecord, renamed: ReadonlyMap<string, ColumnMask>): HiddenColumns {
+    const rest = [...renamed].flatMap(([key, mask]) => {
+      const at = key.indexOf('.');
+      const own = beyond(mask, maskOfTable(exclusions, key.slice(0, at), key.slice(at + 1)));
+      return own ? [[key, own] as const] : [];
+    });
+    const record = {
+      exclusions,
+      ...(former?.length && { former }),
+      ...(rest.length > 0 && { renamed: Object.fromEntries(rest) }),
+    };
+    return JSON.stringify(record) === JSON.stringify(this.#record) ? this : new HiddenColumns(record);
+  }
+}

@@ -1,0 +1,110 @@
+/** Plants a marker in excluded columns, changes the schema in many ways, and looks for it in every request. */
+import assert from 'node:assert/strict';
+import { after, before, describe, test } from 'node:test';
+import { noMysqld, without } from '../support/installation.ts';
+import { sourceOnNewDatabase } from '../support/source/own-database.ts';
+import { prepareForSources } from '../support/source/rig.ts';
+import { changeOnline, noToolkit } from '../support/source/toolkit.ts';
+import { Scene } from '../support/undo/scene.ts';
+
+const MARKER = 'MARKER';
+
+describe('a source with an excluded column', { skip: noMysqld || without('sources', '8.0.23') }, () => {
+  let scene: Scene;
+  before(async () => {
+    scene = await Scene.create(1);
+    await prepareForSources(scene.primary);
+    await scene.backUp();
+  });
+  after(() => scene?.[Symbol.asyncDispose]());
+
+  async function aSource() {
+    const source = await sourceOnNewDatabase(
+      scene.primary,
+      'CREATE TABLE c (id INT PRIMARY KEY, name TEXT, secret TEXT)',
+      `INSERT INTO c VALUES (0, 'name', '${MARKER}')`,
+    );
+    const excluding = (...columns: string[]) => ({
+      excludeColumns: columns.map((one) => `${source.name}.${one}`),
+    });
+    await source.stream(excluding('c.secret'));
+    const write = (id: number, table = 'c') =>
+      source.sql(`INSERT INTO ${table} VALUES (${id}, 'name', '${MARKER}')`);
+    /** Returns the table and the id of each row that was sent. */
+    const rows = async () => {
+      await source.caughtUp();
+      assert.doesNotMatch(source.receiver.requests.join('\n'), new RegExp(MARKER));
+      return source.receiver.distinct.flatMap(({ data }) =>
+        data.key ? `${data.source.table} ${data.key.id}` : [],
+      );
+    };
+    return Object.assign(source, { excluding, write, rows });
+  }
+
+  test('sends no row of the copy that pt-online-schema-change makes, and stops if that has renamed the column', {
+    skip: noToolkit,
+  }, async () => {
+    await using source = await aSource();
+    await changeOnline(scene.primary, source.name, 'c', 'MODIFY name MEDIUMTEXT');
+    await source.write(1);
+    assert.deepEqual(await source.rows(), ['c 1']);
+    await changeOnline(scene.primary, source.name, 'c', 'CHANGE secret hidden TEXT');
+    await source.write(2);
+    assert.match((await source.reports('ColumnRenamed')).message, /\.c\.hidden may hold values/);
+    await source.stream(source.excluding('c.hidden'));
+    assert.deepEqual(await source.rows(), ['c 1', 'c 2']);
+  });
+
+  test('sends no row of the working table with which an undo brings a dropped table back', async () => {
+    await using source = await aSource();
+    await using job = await scene.undo([await scene.mistake(`DROP TABLE ${source.name}.c`)]);
+    await job.confirm();
+    await source.write(1);
+    assert.deepEqual(await source.rows(), ['c 1']);
+  });
+
+  test('sends it under neither name when it is renamed while the sink is down, and the user then corrects the entry', async () => {
+    await using source = await aSource();
+    source.receiver.answer = () => 503;
+    await source.write(1);
+    await source.sql('ALTER TABLE c RENAME COLUMN secret TO hidden');
+    await source.write(2);
+    await source.reports('SinkFailing');
+    await source.stop();
+    source.receiver.answer = () => 200;
+    await source.stream(source.excluding('c.hidden'));
+    assert.deepEqual(await source.rows(), ['c 1', 'c 2']);
+  });
+
+  test('stops at a renamed or copied table, also after a kill, until the user excludes it or allows it', async () => {
+    await using source = await aSource();
+    await source.sql('RENAME TABLE c TO d');
+    await source.caughtUp();
+    await source.restart({}, true);
+    await source.write(1, 'd');
+    await source.reports('ColumnRenamed');
+    await source.stream(source.excluding('d.secret'));
+    await source.sql('CREATE TABLE copy (PRIMARY KEY (id)) SELECT * FROM d');
+    await source.reports('ColumnRenamed', ({ message }) => message.includes('.copy.secret'));
+    await source.stream({ excludeTables: [`${source.name}.copy`] });
+    assert.deepEqual(await source.rows(), ['d 1']);
+    await source.sql('CREATE TABLE open LIKE d', "INSERT INTO open VALUES (2, '', 'harmless')");
+    await source.skip('ColumnRenamed');
+    assert.deepEqual(await source.rows(), ['d 1', 'open 2']);
+    assert.equal(source.receiver.accepted.at(-1)?.data.after.secret, 'harmless');
+  });
+
+  test('sends only the allowed columns, and uncovers a column only in the changes after that edit', async () => {
+    await using source = await aSource();
+    await source.stream({ excludeColumns: [], includeColumns: [`${source.name}.c.id`] });
+    await source.stop();
+    await source.write(1);
+    await source.stream({ includeColumns: [] });
+    await source.sql("INSERT INTO c VALUES (2, 'name', 'harmless')");
+    await source.rows();
+    assert.deepEqual(
+      source.receiver.distinct.map(({ data }) => data.after),
+      [{ id: 1 }, { id: 2, name: 'name', secret: 'harmless' }],
+    );
+  });
+});
