@@ -11,6 +11,7 @@ metadata:
         { "type": "com.example.mysql.row.insert", "description": "A row was inserted." },
         { "type": "com.example.mysql.row.update", "description": "A row was updated." },
         { "type": "com.example.mysql.row.delete", "description": "A row was deleted." },
+        { "type": "com.example.mysql.row.read", "description": "A backfill has read a row that exists." },
         { "type": "com.example.mysql.table.truncate", "description": "A table was truncated." },
         { "type": "com.example.mysql.table.ddl", "description": "A statement such as CREATE, ALTER, RENAME, DROP or ANALYZE has named a table." }
       ]
@@ -39,7 +40,7 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: A Knative source that sends each committed row change of a Mysql as a CloudEvent. It begins with the changes after it first becomes Ready.
+          description: A Knative source that sends each committed row change of a Mysql as a CloudEvent. It begins with the changes after it first becomes Ready, and sends the rows that exist on request.
           required: [spec]
           x-kubernetes-validations:
             - rule: self.metadata.name.size() <= 40 && !self.metadata.name.contains('.')
@@ -52,6 +53,9 @@ spec:
               type: object
               description: Desired state of the source.
               required: [mysql, tables, sink]
+              x-kubernetes-validations:
+                - rule: "!has(self.startAt) || (has(oldSelf.startAt) && self.startAt == oldSelf.startAt)"
+                  message: 'spec.startAt counts only for a new source: delete the MysqlSource, and apply it again'
               properties:
                 mysql:
                   type: object
@@ -66,7 +70,7 @@ spec:
                       x-kubernetes-validations:
                         - rule: self == oldSelf
                           message: "spec.mysql.name cannot change, as the source's position belongs to one Mysql: create another MysqlSource"
-                tables:
+                tables: &tables
                   type: array
                   minItems: 1
                   maxItems: 200
@@ -105,6 +109,41 @@ spec:
                 includeColumns:
                   <<: *columns
                   description: The only columns that are sent of the tables that they name, each as DATABASE.TABLE.COLUMN or DATABASE.*.COLUMN. A table without an entry keeps all columns.
+                excludeOperations:
+                  type: array
+                  maxItems: 5
+                  description: The kinds of changes that cause no event.
+                  x-kubernetes-list-type: set
+                  items: { type: string, enum: [insert, update, delete, truncate, ddl] }
+                startAt:
+                  type: object
+                  description: Where in the binary log a new source begins. Without it, the source begins at the end.
+                  x-kubernetes-validations:
+                    - rule: '(has(self.oldest) && self.oldest ? 1 : 0) + (has(self.time) ? 1 : 0) + (has(self.afterGtids) ? 1 : 0) == 1'
+                      message: 'set exactly one of oldest: true, time and afterGtids'
+                  properties:
+                    oldest: { type: boolean, description: True to begin with the oldest log that the primary has. }
+                    time:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                      pattern: '^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}([.][0-9]+)?(Z|[-+][0-9]{2}:[0-9]{2})$'
+                      description: Begin with the first transaction that was committed at this time or later, such as 2026-12-17T04:00:00Z.
+                    afterGtids:
+                      type: string
+                      maxLength: 16384
+                      pattern: '^([0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}((:[A-Za-z_][A-Za-z0-9_]{0,31})?:[1-9][0-9]*(-[1-9][0-9]*)?)+(,\s*|\s*$))+$'
+                      description: A GTID set. The source sends all transactions that are not in it.
+                backfill:
+                  type: object
+                  description: Sends the rows that exist, while the changes go on. The user event_source needs SELECT on their tables.
+                  required: [id]
+                  properties:
+                    id: { type: string, maxLength: 63, pattern: '^[A-Za-z0-9][-._A-Za-z0-9]*$', description: 'Any name. A backfill runs once, and another id starts a new one.' }
+                    tables:
+                      <<: *tables
+                      description: 'Those of the selected tables whose rows are sent, each as DATABASE.TABLE or DATABASE.*. Default: all.'
+                replicas: { type: integer, format: int32, minimum: 1, maximum: 3, description: 'The number of pods. One sends the events, and another takes over within 20 s if its node is lost. Default: 1.' }
                 sink: &destination
                   type: object
                   description: Where the events are posted.
@@ -126,6 +165,12 @@ spec:
                         address: { type: string, maxLength: 253, description: "The name of the entry in the object's `status.addresses` to use. Default: the first." }
                     uri: { type: string, maxLength: 2048, description: 'A URL. With `ref`, it is resolved as a relative URL against that address, so `/in` replaces the whole path.' }
                     CACerts: { type: string, maxLength: 32768, description: "The certificates in PEM of the authorities to trust for HTTPS. With them, a Kubernetes Service is reached over HTTPS. Default: those of the object's address, or else the public ones." }
+                    headersFrom:
+                      type: object
+                      description: 'A Secret whose keys and values become headers of each request, such as Authorization. It needs the label `mysql.example.com/sink-headers: "true"`.'
+                      required: [name]
+                      properties:
+                        name: { type: string, maxLength: 253, pattern: '^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$', description: Name of the Secret. }
                 ceOverrides:
                   type: object
                   description: Changes to every event.
@@ -144,8 +189,10 @@ spec:
                           message: 'an extension cannot have the name of a standard attribute, such as type or subject'
                 delivery:
                   type: object
-                  description: Retries, and what happens to an event that the sink does not take.
+                  description: Concurrency, retries, and what happens to an event that the sink does not take.
                   properties:
+                    concurrency: { type: integer, format: int32, minimum: 1, maximum: 512, description: 'How many requests may be open at once. Default: 1, which sends all events in the order of the log.' }
+                    orderBy: { type: string, enum: [Row, Table], description: 'Whose events keep their order with a higher concurrency, and have the same `partitionkey`. Default: Row.' }
                     retry: { type: integer, format: int32, minimum: 0, description: 'How often an event is sent again after a timeout, a network error, or the status 404, 408, 409, 429 or 5xx. Default: without limit.' }
                     backoffPolicy: { type: string, enum: [exponential, linear], description: 'How the wait grows with each retry, up to 30 s. Default: exponential.' }
                     backoffDelay: &duration
@@ -167,11 +214,11 @@ spec:
                 observedSkip: { type: string, description: Internal. The value of the annotation mysql.example.com/skip that this status refers to. }
                 sinkUri: { type: string, description: The URL of the sink. }
                 deadLetterSinkUri: { type: string, description: The URL of the dead-letter sink. }
-                startedAt: { type: string, format: date-time, description: When the source was first seen to have a position. It sends the changes that were committed since. }
-                lagSeconds: { type: integer, format: int32, description: 'The age of the transaction that is being delivered, rounded down to 0, 10, 30, 60, 300, 900, 3600, 21600 or 86400. Absent while the pod does not read the log.' }
+                startedAt: { type: string, format: date-time, description: When the source was first seen to have a position. Without spec.startAt, it sends the changes that were committed since. }
+                lagSeconds: { type: integer, format: int32, description: 'The age of the oldest transaction that is being delivered, rounded down to 0, 10, 30, 60, 300, 900, 3600, 21600 or 86400. Absent while the pod does not read the log.' }
                 warnings:
                   type: array
-                  description: The selected tables whose cascades cause no event, and the names in the spec that match nothing.
+                  description: What needs attention although the source runs, such as names in the spec that match nothing, and changes without events.
                   items: { type: string }
                 ceAttributes:
                   type: array
@@ -183,7 +230,7 @@ spec:
                       source: { type: string, description: The attribute source of the events. }
                 conditions:
                   type: array
-                  description: The conditions are Ready and SinkProvided.
+                  description: The conditions are Ready, SinkProvided and, with spec.backfill, Backfilled.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [type]
                   items:

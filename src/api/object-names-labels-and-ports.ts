@@ -87,6 +87,8 @@ export const LABEL = {
   source: 'mysql.example.com/source',
   /** On the pods of a MysqlSource, instead of the `cluster` label: the name of the Mysql that they read. */
   sourceOf: 'mysql.example.com/source-of',
+  /** On a user's Secret: `true` lets a MysqlSource send its values as headers. */
+  sinkHeaders: 'mysql.example.com/sink-headers',
   name: 'app.kubernetes.io/name',
   instance: 'app.kubernetes.io/instance',
   managedBy: 'app.kubernetes.io/managed-by',

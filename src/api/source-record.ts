@@ -1,10 +1,10 @@
 /**
  * The content of a source's ConfigMap: how far the source has come, and how its pod is doing. The pod writes
- * both keys, and the reconciler reads them.
+ * the keys `position` and `report`, which the reconciler reads. Several pods also share the key `lease`.
  */
 import type { ConfigMap } from 'kubernetes-types/core/v1.d.ts';
 import { isRecord } from '../util/is-record.ts';
-import { isStopReason, isWorkingReason, type SourceReason } from './source.ts';
+import { type BackfillReason, isStopReason, isWorkingReason, type SourceReason } from './source.ts';
 
 /**
  * A transaction. Its commit time, in microseconds, tells it from a later one that has reused its GTID. The
@@ -23,8 +23,49 @@ export interface SourcePosition {
   /** The last of those that the source has read. */
   readonly last?: KnownTransaction | undefined;
   readonly partial?: PartlyDelivered | undefined;
+  /** The newest transaction beyond `done` of which an event may have been sent. */
+  readonly ahead?: KnownTransaction | undefined;
+  readonly backfill?: BackfillPosition | undefined;
+  /** The tables whose rows had no events, each with the time in milliseconds until which the status says so. */
+  readonly unsent?: Readonly<Record<string, number>> | undefined;
+  /** The tables that are not selected, and whose writes in statement format the user has allowed to pass over. */
+  readonly ignoredStatements?: readonly string[] | undefined;
   /** Legacy (data of 4e1b551): That release did not record this, so the present spec counts as the last. */
   readonly hidden?: HiddenRecord | undefined;
+}
+
+/** How far the rows of a backfill have been delivered. */
+export interface BackfillPosition {
+  readonly id: string;
+  readonly rows: number;
+  /** A clause for each table that could not be sent whole. */
+  readonly problems: readonly string[];
+  readonly isDone?: boolean;
+  readonly table?: BackfillTable | undefined;
+}
+
+/** The table that a backfill is in. Those with an earlier name are done. */
+interface BackfillTable {
+  /** The name is `DATABASE.TABLE`, and the table is the `number`th of `of`. */
+  readonly name: string;
+  readonly number: number;
+  readonly of: number;
+  /** The rows that have been sent of it, and the server's estimate of all its rows. */
+  readonly rows: number;
+  readonly estimate?: number;
+  /** The key up to which it has been sent, as SQL literals, and a description of their columns. */
+  readonly after?: readonly string[] | undefined;
+  readonly boundType?: string;
+  /** How often it has been read, including this time, and whether it must be read once more. */
+  readonly pass: number;
+  readonly isRepeated?: boolean;
+  readonly isDone?: boolean;
+}
+
+export interface BackfillReport {
+  readonly id: string;
+  readonly reason: BackfillReason;
+  readonly message: string;
 }
 
 /** The lists of a spec that keep data out of the events. */
@@ -70,6 +111,9 @@ export interface SourceReport {
   readonly warnings: readonly string[];
   /** The stop that an earlier pod has reported, until this one has read the log. */
   readonly earlierStop?: ReportedStop | undefined;
+  /** A clause about the first event that went to the dead-letter sink, and when the warning about it ends. */
+  readonly deadLetters?: { readonly first: string; readonly until: string } | undefined;
+  readonly backfill?: BackfillReport | undefined;
 }
 
 /** Returns the stop that a report has, or that its pod has not got past yet. */

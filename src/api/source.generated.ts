@@ -39,6 +39,49 @@ excludeColumns?: string[]
  */
 includeColumns?: string[]
 /**
+ * The kinds of changes that cause no event.
+ * 
+ * @maxItems 5
+ */
+excludeOperations?: ("insert" | "update" | "delete" | "truncate" | "ddl")[]
+/**
+ * Where in the binary log a new source begins. Without it, the source begins at the end.
+ */
+startAt?: {
+/**
+ * True to begin with the oldest log that the primary has.
+ */
+oldest?: boolean
+/**
+ * Begin with the first transaction that was committed at this time or later, such as 2026-12-17T04:00:00Z.
+ */
+time?: string
+/**
+ * A GTID set. The source sends all transactions that are not in it.
+ */
+afterGtids?: string
+}
+/**
+ * Sends the rows that exist, while the changes go on. The user event_source needs SELECT on their tables.
+ */
+backfill?: {
+/**
+ * Any name. A backfill runs once, and another id starts a new one.
+ */
+id: string
+/**
+ * Those of the selected tables whose rows are sent, each as DATABASE.TABLE or DATABASE.*. Default: all.
+ * 
+ * @minItems 1
+ * @maxItems 200
+ */
+tables?: string[]
+}
+/**
+ * The number of pods. One sends the events, and another takes over within 20 s if its node is lost. Default: 1.
+ */
+replicas?: number
+/**
  * Where the events are posted.
  */
 sink: {
@@ -75,6 +118,15 @@ uri?: string
  * The certificates in PEM of the authorities to trust for HTTPS. With them, a Kubernetes Service is reached over HTTPS. Default: those of the object's address, or else the public ones.
  */
 CACerts?: string
+/**
+ * A Secret whose keys and values become headers of each request, such as Authorization. It needs the label `mysql.example.com/sink-headers: "true"`.
+ */
+headersFrom?: {
+/**
+ * Name of the Secret.
+ */
+name: string
+}
 }
 /**
  * Changes to every event.
@@ -88,9 +140,17 @@ extensions?: {
 }
 }
 /**
- * Retries, and what happens to an event that the sink does not take.
+ * Concurrency, retries, and what happens to an event that the sink does not take.
  */
 delivery?: {
+/**
+ * How many requests may be open at once. Default: 1, which sends all events in the order of the log.
+ */
+concurrency?: number
+/**
+ * Whose events keep their order with a higher concurrency, and have the same `partitionkey`. Default: Row.
+ */
+orderBy?: ("Row" | "Table")
 /**
  * How often an event is sent again after a timeout, a network error, or the status 404, 408, 409, 429 or 5xx. Default: without limit.
  */
@@ -144,6 +204,15 @@ uri?: string
  * The certificates in PEM of the authorities to trust for HTTPS. With them, a Kubernetes Service is reached over HTTPS. Default: those of the object's address, or else the public ones.
  */
 CACerts?: string
+/**
+ * A Secret whose keys and values become headers of each request, such as Authorization. It needs the label `mysql.example.com/sink-headers: "true"`.
+ */
+headersFrom?: {
+/**
+ * Name of the Secret.
+ */
+name: string
+}
 }
 }
 }
@@ -169,15 +238,15 @@ sinkUri?: string
  */
 deadLetterSinkUri?: string
 /**
- * When the source was first seen to have a position. It sends the changes that were committed since.
+ * When the source was first seen to have a position. Without spec.startAt
  */
 startedAt?: string
 /**
- * The age of the transaction that is being delivered, rounded down to 0, 10, 30, 60, 300, 900, 3600, 21600 or 86400. Absent while the pod does not read the log.
+ * The age of the oldest transaction that is being delivered, rounded down to 0, 10, 30, 60, 300, 900, 3600, 21600 or 86400. Absent while the pod does not read the log.
  */
 lagSeconds?: number
 /**
- * The selected tables whose cascades cause no event, and the names in the spec that match nothing.
+ * What needs attention although the source runs, such as names in the spec that match nothing, and changes without events.
  */
 warnings?: string[]
 /**
@@ -194,7 +263,7 @@ type?: string
 source?: string
 }[]
 /**
- * The conditions are Ready and SinkProvided.
+ * The conditions are Ready, SinkProvided and, with spec.backfill, Backfilled.
  */
 conditions?: {
 /**

@@ -21,6 +21,7 @@ export const SOURCE_EVENT_TYPES = {
   insert: 'com.example.mysql.row.insert',
   update: 'com.example.mysql.row.update',
   delete: 'com.example.mysql.row.delete',
+  read: 'com.example.mysql.row.read',
   truncate: 'com.example.mysql.table.truncate',
   ddl: 'com.example.mysql.table.ddl',
 } as const;
@@ -57,6 +58,22 @@ export const SOURCE_REASONS = {
 } as const;
 export type SourceReason = keyof typeof SOURCE_REASONS;
 export type StopReason = keyof typeof STOP_REASONS;
+
+/** The reasons of the condition Backfilled, which a MysqlSource has while it has spec.backfill. */
+export const BACKFILL_REASONS = {
+  Complete: 'with the status `True`: the sink has taken every row',
+  Running: 'the rows are being sent, or will be once the source reads the log',
+  NotPermitted: 'the user for sources lacks `SELECT` on a table. The message has the edit of the Mysql',
+  Incomplete: 'the backfill has ended without the tables that the message names',
+} as const;
+export type BackfillReason = keyof typeof BACKFILL_REASONS;
+
+/** True if the source has yet to send rows that exist, and needs no help for that. */
+export function isBackfilling({ metadata, spec, status }: MysqlSource): boolean {
+  const condition = status?.conditions?.find(({ type }) => type === 'Backfilled');
+  const isCurrent = condition && condition.observedGeneration === metadata.generation;
+  return spec.backfill !== undefined && (!isCurrent || condition.reason === 'Running');
+}
 
 export const isStopReason = (reason: string): boolean => Object.hasOwn(STOP_REASONS, reason);
 export const isWorkingReason = (reason: string): boolean => Object.hasOwn(WORKING_REASONS, reason);
@@ -130,7 +147,15 @@ export interface SinkAddress {
   readonly url: string;
   /** The certificates of the authorities to trust, in place of Node's own. */
   readonly authorities?: string;
+  /** The name of the Secret with further headers. */
+  readonly headersFrom?: string;
 }
+
+/** Where a source's pod has the Secrets with headers. */
+export const HEADERS_FOLDERS = {
+  sink: '/etc/sink-headers',
+  deadLetterSink: '/etc/dead-letter-headers',
+} as const;
 
 /**
  * The configuration of a source's pod, which the pod reads as JSON from the environment variable
@@ -142,6 +167,14 @@ export interface SourceSettings extends MysqlRef {
   readonly excludeTables: readonly string[];
   readonly excludeColumns: readonly string[];
   readonly includeColumns: readonly string[];
+  readonly excludeOperations: NonNullable<MysqlSourceSpec['excludeOperations']>;
+  readonly startAt?: NonNullable<MysqlSourceSpec['startAt']>;
+  /** `tables` are those of the whole source, unless `isChosen` says that spec.backfill has its own. */
+  readonly backfill?: { readonly id: string; readonly tables: readonly string[]; readonly isChosen: boolean };
+  readonly concurrency: number;
+  readonly orderBy: 'Row' | 'Table';
+  /** True if the source has several pods, of which one is active. */
+  readonly takesTurns?: boolean;
   readonly extensions: Readonly<Record<string, string>>;
   readonly sink: SinkAddress;
   readonly deadLetterSink?: SinkAddress;

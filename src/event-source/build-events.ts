@@ -1,128 +1,131 @@
-/** Builds the CloudEvents of committed changes. docs/reference/source-events.md describes them. */
-import { CloudEvent } from 'cloudevents';
+/** Builds CloudEvents in the form in which they are posted. docs/reference/source-events.md describes them. */
+import { crc32 } from 'node:zlib';
+import { CloudEvent, HTTP } from 'cloudevents';
 import { eventSourceOf, SOURCE_EVENT_TYPES, type SourceSettings } from '../api/source.ts';
-import { TYPE_AT } from '../mysql/binlog/event-format.ts';
 import type { Transaction } from '../mysql/binlog/gtid-event.ts';
-import { PARTIAL_UPDATE, ROW_KINDS, rowsIn, type TableMap } from '../mysql/binlog/row-images.ts';
-import { hides } from './log/column-mask.ts';
-import type { CommittedChange } from './log/committed-changes.ts';
-import type { ColumnRules } from './log/hidden-columns.ts';
-import type { DdlEntry, RowsEntry } from './log/statement-entries.ts';
-import { MAX_ROW_BYTES } from './log/transaction-reader.ts';
+import type { DdlEntry } from './log/statement-entries.ts';
 import { gtidOf } from './position.ts';
-import { ColumnsExposed } from './stop.ts';
-import { RowEncoder } from './values/row-encoder.ts';
-import type { Charsets } from './values/text.ts';
+import type { DecodedRow } from './values/row-encoder.ts';
 
-/** An event whose values have not been decoded yet, so that one that was delivered before costs little. */
-export interface PendingEvent {
-  readonly kind: keyof typeof SOURCE_EVENT_TYPES;
-  /** Resolves with the fields of the data as JSON text. Rejects if a value cannot be decoded. */
-  readonly fields: () => Promise<string>;
+export type EventKind = keyof typeof SOURCE_EVENT_TYPES;
+
+/** A CloudEvent in the binary mode of HTTP. */
+export interface OutgoingEvent {
+  readonly id: string;
+  /** What a skip refers to. It is the id, unless the event gets another one when it is sent again. */
+  readonly identity: string;
+  /** The names and the values of the headers, in turn. */
+  readonly headers: readonly string[];
+  readonly body: string;
+}
+
+/** What the events of one table have in common within a transaction, or within a range of a backfill. */
+export interface Origin {
+  readonly subject: string;
+  readonly time: string;
+  /** The field `source` of the data, as JSON text. */
+  readonly json: string;
+}
+
+interface Names {
+  readonly database: string;
+  readonly table: string | undefined;
 }
 
 /** Debezium's codes of the operations. */
-const OPERATIONS = { insert: 'c', update: 'u', delete: 'd', truncate: 't', ddl: 'ddl' } as const;
+const OPERATIONS = { insert: 'c', update: 'u', delete: 'd', read: 'r', truncate: 't', ddl: 'ddl' } as const;
+const MAX_CACHED_HEADERS = 1_000;
 
 /** A header holds only printable ASCII, so the HTTP binding of CloudEvents encodes the rest with percents. */
 export const headerText = (text: string): string =>
   text.toWellFormed().replace(/[^!#$&-~]+/gu, (characters) => encodeURIComponent(characters));
 
-const namesOf = (change: CommittedChange): { database: string; table: string | undefined } =>
-  change.is === 'rows' ? change.map : change;
-
 /** Returns `DATABASE.TABLE`, or only the database for a change of all its tables. */
-export function subjectOf(change: CommittedChange): string {
-  const { database, table } = namesOf(change);
-  return headerText(table === undefined ? database : `${database}.${table}`);
+export const subjectOf = ({ database, table }: Names): string =>
+  headerText(table === undefined ? database : `${database}.${table}`);
+
+/** `cause` is the transaction of a change, or the id of a backfill and the time at which it has read the row. */
+export function originOf(
+  names: Names,
+  cause: Transaction | { readonly backfill: string; readonly readAt: number },
+): Origin {
+  const [micros, own] =
+    'backfill' in cause
+      ? [cause.readAt, { gtid: null, backfill: cause.backfill }]
+      : [cause.committedAt, { gtid: gtidOf(cause) }];
+  const ms = Math.floor(micros / 1_000);
+  const source = { db: names.database, table: names.table ?? null, ...own, ts_ms: ms, ts_us: micros };
+  return { subject: subjectOf(names), time: new Date(ms).toISOString(), json: JSON.stringify(source) };
 }
 
 /**
- * Returns an event's id. Every member logs the rows of one table in the same order, so the id is the same on
- * each. The timeline is part of it, because a restored Mysql uses GTIDs again.
+ * Returns a change's id without its number. Every member logs the rows of one table in the same order, so the
+ * id is the same on each. The timeline is part of it, because a restored Mysql uses GTIDs again.
  */
-export const eventId = (
-  timeline: string,
-  transaction: Transaction,
-  subject: string,
-  number: number,
-): string => `${timeline}/${gtidOf(transaction)}/${subject}/${number}`;
+export const idPrefixOf = (timeline: string, transaction: Transaction, subject: string): string =>
+  `${timeline}/${gtidOf(transaction)}/${subject}/`;
+
+export const kindOfDdl = ({ verb }: DdlEntry): 'truncate' | 'ddl' =>
+  verb === 'TRUNCATE TABLE' ? 'truncate' : 'ddl';
 
 export class EventBuilder {
   readonly #source: string;
   readonly #extensions: Readonly<Record<string, string>>;
-  readonly #charsets: Charsets;
-  readonly #encoders = new WeakMap<TableMap, { rules: ColumnRules; encoder: RowEncoder }>();
+  readonly #partitionsByRow: boolean;
+  /** The headers that are the same for all events of one kind and subject. */
+  readonly #headers = new Map<string, readonly string[]>();
 
-  constructor(settings: SourceSettings, charsets: Charsets) {
+  constructor(settings: SourceSettings) {
     this.#source = eventSourceOf(settings);
     this.#extensions = Object.fromEntries(
       Object.entries(settings.extensions).map(([name, value]) => [name, headerText(value)]),
     );
-    this.#charsets = charsets;
+    this.#partitionsByRow = settings.orderBy === 'Row';
   }
 
-  /** Yields a change's events in order. Throws if its rows cannot be told apart. */
-  eventsOf(change: CommittedChange, rules: ColumnRules): Iterable<PendingEvent> {
-    return change.is === 'rows' ? this.#rowEvents(change, rules) : [ddlEvent(change)];
-  }
-
-  *#rowEvents({ map, event, isTooLarge }: RowsEntry, rules: ColumnRules): Generator<PendingEvent> {
-    const type = event.readUInt8(TYPE_AT);
-    const kind = ROW_KINDS[type] ?? 'update';
-    if (isTooLarge)
-      yield { kind, fields: () => Promise.reject(new Error(`it takes over ${MAX_ROW_BYTES / 2 ** 20} MiB`)) };
-    for (const row of isTooLarge ? [] : rowsIn(event, map))
-      yield {
-        kind,
-        fields: async () => {
-          const encoder = this.#encoderOf(map, rules);
-          if (type === PARTIAL_UPDATE && encoder.jsonPlaces.some((place) => row.after?.[place]))
-            throw new Error('it has only a part of a JSON value, because of binlog_row_value_options');
-          return encoder.fieldsOf(row);
-        },
-      };
-  }
-
-  #encoderOf(map: TableMap, rules: ColumnRules): RowEncoder {
-    const known = this.#encoders.get(map);
-    if (known?.rules === rules) return known.encoder;
-    const mask = rules.maskOf(map);
-    const encoder = new RowEncoder(map, (column) => hides(mask, column), this.#charsets);
-    const exposed = rules.exposedAmong(map, encoder.names);
-    if (exposed.length > 0) throw new ColumnsExposed(map, exposed);
-    this.#encoders.set(map, { rules, encoder });
-    return encoder;
-  }
-
-  async build(
+  ofRow(
     id: string,
-    transaction: Transaction,
-    change: CommittedChange,
-    { kind, fields }: PendingEvent,
-  ): Promise<CloudEvent<string>> {
-    const { database: db, table = null } = namesOf(change);
-    const { committedAt } = transaction;
-    const committedMs = Math.floor(committedAt / 1_000);
-    const origin = { db, table, gtid: gtidOf(transaction), ts_ms: committedMs, ts_us: committedAt };
-    // The SDK's validation is left to the tests, because it would take longer than the decoding.
-    return new CloudEvent(
-      {
-        ...this.#extensions,
-        id,
-        source: this.#source,
-        type: SOURCE_EVENT_TYPES[kind],
-        subject: subjectOf(change),
-        time: new Date(committedMs).toISOString(),
-        datacontenttype: 'application/json',
-        data: `{${await fields()},"op":"${OPERATIONS[kind]}","source":${JSON.stringify(origin)},"ts_ms":${Date.now()}}`,
-      },
+    kind: EventKind,
+    origin: Origin,
+    { encoder, before, after, key }: DecodedRow,
+  ): OutgoingEvent {
+    // The header has only a checksum of the key, because a key can be long and proxies log headers.
+    const partition = this.#partitionsByRow && encoder.sendsKey ? `/${crc32(key ?? '').toString(16)}` : '';
+    return this.#build(id, kind, origin, encoder.fieldsOf(before, after, key), partition);
+  }
+
+  ofDdl(id: string, origin: Origin, ddl: DdlEntry): OutgoingEvent {
+    const fields = { verb: ddl.verb, ddl: ddl.text ?? null, databaseName: ddl.defaultDatabase };
+    return this.#build(id, kindOfDdl(ddl), origin, JSON.stringify(fields).slice(1, -1), '');
+  }
+
+  /** The data is joined as text, because its values already are JSON and parsing could round them. */
+  #build(
+    id: string,
+    kind: EventKind,
+    { subject, time, json }: Origin,
+    fields: string,
+    partition: string,
+  ): OutgoingEvent {
+    const headers = ['ce-id', id, 'ce-time', time, ...this.#commonHeaders(kind, subject)];
+    if (!('partitionkey' in this.#extensions)) headers.push('ce-partitionkey', subject + partition);
+    const body = `{${fields},"op":"${OPERATIONS[kind]}","source":${json},"ts_ms":${Date.now()}}`;
+    return { id, identity: id, headers, body };
+  }
+
+  /** The SDK builds these only once, because it takes longer than decoding a row. */
+  #commonHeaders(kind: EventKind, subject: string): readonly string[] {
+    const known = this.#headers.get(`${kind} ${subject}`);
+    if (known) return known;
+    const attributes = { source: this.#source, type: SOURCE_EVENT_TYPES[kind], subject };
+    const event = new CloudEvent(
+      { ...this.#extensions, ...attributes, datacontenttype: 'application/json' },
       false,
     );
+    const { 'ce-id': _, 'ce-time': __, ...common } = HTTP.binary(event).headers;
+    const headers = Object.entries(common).flatMap(([name, value]) => [name, `${value}`]);
+    if (this.#headers.size >= MAX_CACHED_HEADERS) this.#headers.clear();
+    this.#headers.set(`${kind} ${subject}`, headers);
+    return headers;
   }
 }
-
-const ddlEvent = ({ verb, text, defaultDatabase }: DdlEntry): PendingEvent => ({
-  kind: verb === 'TRUNCATE TABLE' ? 'truncate' : 'ddl',
-  fields: async () => JSON.stringify({ verb, ddl: text ?? null, databaseName: defaultDatabase }).slice(1, -1),
-});

@@ -1,4 +1,7 @@
-/** Checks that the primary's log continues from a source's position, and finds a member for what it lacks. */
+/**
+ * Checks that the primary's log continues from a source's position. If the primary has purged transactions
+ * that the source still needs, this finds another member that has them.
+ */
 import { timelineOf } from '../mysql/group/timeline-marker-gtids.ts';
 import {
   contains,
@@ -14,7 +17,7 @@ import { Position } from './position.ts';
 import { logIn, readServerState, type ServerState } from './server.ts';
 import { Stop, stopId } from './stop.ts';
 
-const FROM_NOW = 'Read the tables anew. To go on with the changes from now on';
+const FROM_NOW = 'To go on with the changes from now on';
 
 /** Returns the error that stops the source when the Mysql has lost transactions that the source has read. */
 export const restored = (position: Position, why: string): Stop =>
@@ -23,10 +26,11 @@ export const restored = (position: Position, why: string): Stop =>
     stopId(position.mysqlUid, formatGtidSet(position.done)),
     `${why} Events that were sent may describe changes that are gone.`,
     FROM_NOW,
+    true,
   );
 
 export const positionLost = (record: string): Stop =>
-  new Stop('PositionLost', stopId(record), "The source's position was deleted or damaged.", FROM_NOW);
+  new Stop('PositionLost', stopId(record), "The source's position was deleted or damaged.", FROM_NOW, true);
 
 /**
  * The primary lacks transactions that the source has read. A new one does until it has applied its backlog.
@@ -44,7 +48,7 @@ export function discontinuity(
 ): { readonly stop: Stop; readonly next: Position } | undefined {
   const isSameHistory = timelineOf(executed) === position.timeline;
   if (isSameHistory && mysqlUid === position.mysqlUid) return undefined;
-  if (!isSameHistory || !contains(executed, position.done))
+  if (!isSameHistory || !contains(executed, position.known))
     return {
       stop: restored(position, 'The Mysql was restored or created anew, or has given up lost transactions.'),
       next: Position.after(executed, mysqlUid, position),
@@ -93,7 +97,8 @@ export const logPurged = (position: Position, silent: readonly string[]): Stop =
     'LogPurged',
     stopId('purged', position.timeline, formatGtidSet(position.done)),
     `The binary log from where the source has stopped is purged${silent.length > 0 ? `, unless it is on ${silent.join(' or ')}, which does not answer` : ''}.`,
-    'Read the tables anew. To go on with the oldest log that is left',
+    'To go on with the oldest log that is left',
+    true,
   );
 
 /** Returns the GTIDs in a server's gtid_purged that the source has not read yet. */

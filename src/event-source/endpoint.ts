@@ -1,8 +1,14 @@
-/** Posts one CloudEvent over a connection that stays open. undici needs less CPU for that than node:http. */
-import { type CloudEvent, HTTP } from 'cloudevents';
+/** Posts CloudEvents over connections that stay open. undici needs less CPU for that than node:http. */
 import { Client, type Dispatcher } from 'undici';
 import type { SinkAddress } from '../api/source.ts';
 import { messageOf } from '../util/error-message.ts';
+import type { OutgoingEvent } from './build-events.ts';
+import { explanationOf, MAX_EXPLAINED_BYTES } from './delivery/explain-response.ts';
+
+export interface Destination extends SinkAddress {
+  /** Reads the further headers of each request, whose values are secret. */
+  readonly readHeaders?: (() => Readonly<Record<string, string>>) | undefined;
+}
 
 export interface Failure {
   readonly why: string;
@@ -12,6 +18,10 @@ export interface Failure {
 }
 
 const MAX_RETRY_AFTER_MS = 300_000;
+/** How often the headers are read again, because their Secret can be rotated. */
+const HEADERS_MS = 10_000;
+/** Matches the headers that belong to the event or to the connection, and that a Secret cannot set. */
+const RESERVED = /^(ce-|content-|(host|connection|transfer-encoding)$)/i;
 /** The codes of a connection that the other end has closed. */
 const CLOSED_CODES: readonly unknown[] = ['UND_ERR_SOCKET', 'ECONNRESET', 'EPIPE'];
 
@@ -23,14 +33,23 @@ function retryAfterMs(header: string): number {
 
 export class Endpoint {
   readonly #name: string;
-  readonly #url: URL;
+  readonly #origin: string;
+  readonly #path: string;
   readonly #options: Client.Options;
-  #client: Client | undefined;
+  readonly #readHeaders: Destination['readHeaders'];
+  /** The clients without a request. Each open request has its own, so that a timeout ends no other. */
+  readonly #idle: Client[] = [];
+  #headers: readonly string[] = [];
+  #headersDueAt = 0;
+  /** The texts that no message may have. They include former headers, which an open request may have. */
+  readonly #secrets: Set<string>;
 
   /** `name` is how messages call the endpoint. */
-  constructor(name: string, { url, authorities }: SinkAddress) {
-    this.#name = name;
-    this.#url = new URL(url);
+  constructor(name: string, { url, authorities, readHeaders }: Destination) {
+    const { origin, pathname, search } = new URL(url);
+    [this.#name, this.#origin, this.#path] = [name, origin, pathname + search];
+    this.#readHeaders = readHeaders;
+    this.#secrets = new Set();
     // `post` has one timeout for the whole request instead.
     this.#options = {
       headersTimeout: 0,
@@ -40,44 +59,55 @@ export class Endpoint {
   }
 
   /** Resolves with undefined if the endpoint has taken the event. */
-  async post(event: CloudEvent<string>, timeoutMs: number): Promise<Failure | undefined> {
-    const { pathname, search } = this.#url;
-    const request = {
-      ...HTTP.binary(event),
-      method: 'POST',
-      path: pathname + search,
-    } as Dispatcher.DispatchOptions;
-    const timer = setTimeout(() => {
-      void this.#client?.destroy(new Error(`no answer within ${timeoutMs / 1_000} s`));
-      this.#client = undefined;
-    }, timeoutMs);
+  async post(event: OutgoingEvent, timeoutMs: number): Promise<Failure | undefined> {
+    const client = this.#idle.pop() ?? new Client(this.#origin, this.#options);
+    const timer = setTimeout(
+      () => void client.destroy(new Error(`no answer within ${timeoutMs / 1_000} s`)),
+      timeoutMs,
+    );
     try {
+      const headers = event.headers.concat(this.#ownHeaders());
+      const request = { method: 'POST', path: this.#path, headers, body: event.body };
       // A server may close an idle connection just as it is reused, which must not use up a retry.
-      return await this.#send(request).catch((error: NodeJS.ErrnoException) =>
-        CLOSED_CODES.includes(error.code) ? this.#send(request) : Promise.reject(error),
+      return await this.#send(client, request).catch((error: NodeJS.ErrnoException) =>
+        CLOSED_CODES.includes(error.code) ? this.#send(client, request) : Promise.reject(error),
       );
     } catch (error) {
       return { why: `${this.#name} does not answer (${messageOf(error)})` };
     } finally {
       clearTimeout(timer);
+      if (!client.destroyed) this.#idle.push(client);
     }
   }
 
-  #send(request: Dispatcher.DispatchOptions): Promise<Failure | undefined> {
+  #ownHeaders(): readonly string[] {
+    if (!this.#readHeaders || performance.now() < this.#headersDueAt) return this.#headers;
+    const entries = Object.entries(this.#readHeaders()).filter(([name]) => !RESERVED.test(name));
+    for (const [, value] of entries) this.#secrets.add(value);
+    [this.#headers, this.#headersDueAt] = [entries.flat(), performance.now() + HEADERS_MS];
+    return this.#headers;
+  }
+
+  #send(client: Client, request: Dispatcher.DispatchOptions): Promise<Failure | undefined> {
     return new Promise((resolve, reject) => {
-      let failure: Failure | undefined;
-      this.#client ??= new Client(this.#url.origin, this.#options);
-      this.#client.dispatch(request, {
+      let refusal: { status: number; location: unknown; retryAfter: unknown; body: Buffer } | undefined;
+      client.dispatch(request, {
         onRequestStart: () => undefined,
-        onResponseStart: (_, status, headers) => {
-          const why = `${this.#name} answers ${status}`;
-          failure =
-            status < 300
-              ? undefined
-              : { why, status, retryAfterMs: retryAfterMs(`${headers['retry-after']}`) };
+        onResponseStart: (_, status, { location, 'retry-after': retryAfter }) => {
+          refusal = status < 300 ? undefined : { status, location, retryAfter, body: Buffer.alloc(0) };
         },
-        onResponseData: () => undefined,
-        onResponseEnd: () => resolve(failure),
+        onResponseData: (_, chunk) => {
+          if (refusal && refusal.body.length < MAX_EXPLAINED_BYTES)
+            refusal.body = Buffer.concat([refusal.body, chunk]);
+        },
+        onResponseEnd: () =>
+          resolve(
+            refusal && {
+              why: `${this.#name} answers ${refusal.status}${explanationOf(refusal, this.#secrets)}`,
+              status: refusal.status,
+              retryAfterMs: retryAfterMs(`${refusal.retryAfter}`),
+            },
+          ),
         onResponseError: (_, error) => reject(error),
       });
     });

@@ -1,11 +1,11 @@
 /** Keeps a source connected to the log of the primary, through failovers, purges and failing sinks. */
 import { setTimeout as pause } from 'node:timers/promises';
-import type { CloudEvent } from 'cloudevents';
-import { ANNOTATION } from '../api/object-names-labels-and-ports.ts';
 import { contains, formatGtidSet, isEmpty } from '../mysql/gtid.ts';
+import type { Target } from '../mysql/sql/connect.ts';
 import type { Session } from '../mysql/sql/session.ts';
 import { messageOf } from '../util/error-message.ts';
 import type { Log } from '../util/log-types.ts';
+import { backfillCommand } from './backfill/report.ts';
 import {
   discontinuity,
   findLogs,
@@ -15,16 +15,19 @@ import {
   positionLost,
   restored,
 } from './choose-log.ts';
+import type { DeliveryQueue } from './delivery/queue.ts';
 import { findWarnings } from './find-warnings.ts';
 import type { Health } from './health.ts';
 import { Selection } from './log/selection.ts';
+import { Outbox } from './outbox.ts';
 import { Position } from './position.ts';
 import { Progress } from './progress.ts';
 import { type LogChoice, readLog } from './read-log.ts';
 import { logIn, readServerState, type ServerState } from './server.ts';
 import type { PodSettings } from './settings-from-env.ts';
-import { Sink } from './sink.ts';
-import { Stop } from './stop.ts';
+import { startPosition } from './start-position.ts';
+import { Stop, skipCommand } from './stop.ts';
+import { WatchedSink } from './watch-sink.ts';
 
 export const TIMING = {
   reconnectMs: 500,
@@ -36,6 +39,8 @@ export const TIMING = {
   backlogMs: 60_000,
   /** How often the position is recorded. After a kill, the events of this much time are sent again. */
   saveMs: 1_000,
+  /** How long the lease of one of several pods lasts. */
+  leaseMs: 15_000,
 };
 
 export interface FollowerOptions {
@@ -59,7 +64,9 @@ export class PrimaryFollower {
   readonly #options: FollowerOptions;
   readonly #timing: typeof TIMING;
   readonly #progress: Progress;
-  readonly #sink: Sink;
+  readonly #sink: WatchedSink;
+  /** The queue of the current attempt. */
+  #queue: DeliveryQueue | undefined;
   /** Ends the connections of the current attempt. */
   #attempt = new AbortController();
   #behindSince: number | undefined;
@@ -75,15 +82,10 @@ export class PrimaryFollower {
     this.#progress = new Progress(health, timing.patienceMs);
     this.position = start instanceof Position ? start : undefined;
     this.#isSaved = this.position !== undefined;
-    this.#sink = new Sink(settings, {
-      onRetry: (why, failingMs) => {
-        health.counts.retries += 1;
-        if (failingMs < timing.patienceMs) return;
-        this.#progress.onSinkFailing(why);
-        // An open dump would keep the member from purging its log for as long as the sink fails.
-        this.#attempt.abort();
-      },
-      onDeadLetter: (why) => health.onDeadLetter(why),
+    this.#sink = new WatchedSink({
+      ...{ settings, health, progress: this.#progress, patienceMs: timing.patienceMs },
+      // A dump that is not read would keep the member from purging its log for as long as the sink fails.
+      onLastingFailure: () => this.#queue?.isAwaited && this.#attempt.abort(),
     });
   }
 
@@ -91,7 +93,10 @@ export class PrimaryFollower {
    * Follows the binary log until `signal` aborts, or until the source stops for a cause that needs the user.
    */
   async run(signal: AbortSignal): Promise<void> {
-    signal.addEventListener('abort', () => this.#attempt.abort());
+    signal.addEventListener('abort', () => {
+      this.#queue?.halt(signal.reason);
+      this.#attempt.abort();
+    });
     while (!signal.aborted) {
       this.#attempt = new AbortController();
       const waitMs = await this.#connect(signal).then(
@@ -121,8 +126,13 @@ export class PrimaryFollower {
     }
     this.#startsAnew = this.#skips(stop);
     if (this.#startsAnew) return 0;
-    const command = `kubectl annotate --overwrite -n ${settings.namespace} mysqlsource ${settings.name} ${ANNOTATION.skip}=${stop.id}`;
-    health.set(stop.reason, `${stop.message} ${stop.skipping}, run: ${command}`);
+    const backfill = stop.needsBackfill
+      ? ` To send the rows that exist once the source goes on, run: ${backfillCommand(settings, stop.id)}\n`
+      : ' ';
+    health.set(
+      stop.reason,
+      `${stop.message}${backfill}${stop.skipping}, run: ${skipCommand(settings, stop.id)}`,
+    );
     // These two causes can go away by themselves, and looking again sends nothing to the sink.
     return staysBehind || stop.reason === 'LogPurged' ? checkMs : undefined;
   }
@@ -143,7 +153,7 @@ export class PrimaryFollower {
     const primary = settings.primary();
     using session = await logIn(primary, closing);
     const state = await readServerState(session);
-    const position = await this.#positionOn(state);
+    const position = await this.#positionOn(state, primary);
     const selection = new Selection(settings, state.ignoresCase);
     await this.#findWarnings(session, selection);
     const missing = missingOn(state, position);
@@ -164,18 +174,16 @@ export class PrimaryFollower {
   }
 
   /** Returns the position from which this server's log continues. Throws if it does not. */
-  async #positionOn(state: ServerState): Promise<Position> {
-    const { settings, start, save } = this.#options;
+  async #positionOn(state: ServerState, primary: Target): Promise<Position> {
+    const { settings, save } = this.#options;
     if (!this.position || this.#startsAnew) {
-      if (!this.#startsAnew && start && 'lostIn' in start) throw positionLost(start.lostIn);
-      if (!state.logsColumnNames) throw new Error('the primary has not got binlog_row_metadata=FULL yet');
-      this.position = Position.after(state.executed, settings.mysqlUid, this.position);
+      this.position = await this.#newPosition(state, primary);
       [this.#startsAnew, this.#isSaved] = [false, false];
     }
     const broken = discontinuity(this.position, state, settings.mysqlUid);
     if (broken && !this.#skips(broken.stop)) throw broken.stop;
     if (broken) [this.position, this.#isSaved] = [broken.next, false];
-    if (!contains(state.executed, this.position.done))
+    if (!contains(state.executed, this.position.known))
       throw new PrimaryBehind('the primary has not applied all transactions that the source has read');
     const hidden = this.position.hidden.under(settings, state.executed);
     this.#isSaved &&= hidden === this.position.hidden;
@@ -185,30 +193,47 @@ export class PrimaryFollower {
     return this.position;
   }
 
-  async #read(from: LogChoice, signal: AbortSignal): Promise<void> {
-    this.#behindSince = undefined;
-    this.#progress.onConnect(from.state.executed);
-    await readLog({
-      ...from,
-      settings: this.#options.settings,
-      deliver: (event) => this.#deliver(event, signal),
-      onSkipped: (what) => this.#logSkip(what),
-      onStep: (step) => {
-        this.#areWarningsDue ||= step.is === 'ddl';
-        this.#progress.onStep(step, from.position);
-      },
-      signal: this.#attempt.signal,
-    });
-    if (!from.only || !contains(from.position.done, from.only))
-      throw new Error('the server has ended the dump');
+  async #newPosition(state: ServerState, primary: Target): Promise<Position> {
+    const { settings, start } = this.#options;
+    if (!this.#startsAnew && start && 'lostIn' in start) throw positionLost(start.lostIn);
+    if (!state.logsColumnNames) throw new Error('the primary has not got binlog_row_metadata=FULL yet');
+    return settings.startAt && !this.#startsAnew
+      ? startPosition(settings, state, primary, this.#attempt.signal)
+      : Position.after(state.executed, settings.mysqlUid, this.position);
   }
 
-  async #deliver(event: CloudEvent<string>, signal: AbortSignal): Promise<string | undefined> {
+  async #read(from: LogChoice, signal: AbortSignal): Promise<void> {
+    const { settings, health } = this.#options;
+    const { position } = from;
     signal.throwIfAborted();
-    const why = await this.#sink.deliver(event, signal);
-    if (why === undefined) this.#progress.onDelivered();
-    else this.#progress.onRefused();
-    return why;
+    this.#behindSince = undefined;
+    this.#progress.onConnect(from.state.executed);
+    const onSkipped = (what: string): void => this.#logSkip(what);
+    const outbox = new Outbox({
+      settings,
+      position,
+      onSkipped,
+      deliver: (...args) => this.#sink.deliver(...args),
+    });
+    this.#queue = outbox.queue;
+    await readLog({
+      ...{
+        ...from,
+        settings,
+        outbox,
+        onSkipped,
+        signal: this.#attempt.signal,
+        retryMs: this.#timing.checkMs,
+      },
+      onStep: (step) => {
+        this.#areWarningsDue ||= step.is === 'ddl';
+        this.#progress.onStep(step, position);
+      },
+      onTrouble: (error) => {
+        health.backfillTrouble = error;
+      },
+    });
+    if (!from.only || !contains(position.done, from.only)) throw new Error('the server has ended the dump');
   }
 
   /**

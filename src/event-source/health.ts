@@ -1,44 +1,85 @@
 /** What a source's pod observes about itself, for its report, its readiness and its metrics. */
-import type { SourceReason } from '../api/source.ts';
-import type { ReportedStop, SourceReport } from '../api/source-record.ts';
+import type { SourceReason, SourceSettings } from '../api/source.ts';
+import { type BackfillReport, type ReportedStop, type SourceReport, stopIn } from '../api/source-record.ts';
 import type { Log } from '../util/log-types.ts';
+import { backfillCommand, backfillReport } from './backfill/report.ts';
+import type { Position } from './position.ts';
+import { stopId } from './stop.ts';
 
 /**
  * The values to which the lag in the status is rounded down, because each change of it causes a reconcile.
  */
 const LAG_STEPS_SECONDS = [86_400, 21_600, 3_600, 900, 300, 60, 30, 10];
+/** How often the progress of a backfill changes in the report, for the same reason. */
+const PROGRESS_MS = 10_000;
+const HOUR_MS = 3_600_000;
+/** How long the warning about the dead-letter sink stays after the hour of its last event. */
+const DEAD_LETTERS_MS = 24 * HOUR_MS;
+
+type Settings = SourceSettings & { readonly pod: string };
 
 export class Health {
   readonly counts = { events: 0, retries: 0, deadLetters: 0 };
   warnings: readonly string[] = [];
   /** The commit time of the oldest transaction that is known to wait, in microseconds since the epoch. */
   waitingSince: number | undefined;
-  reason: SourceReason = 'Starting';
-  #message = 'The pod is connecting to the Mysql.';
+  /** The error for which the backfill waits, if there is one. */
+  backfillTrouble: unknown;
+  #reason: SourceReason = 'Starting';
+  #message = '';
+  /** The state of the active pod, while this one stands by. */
+  #standingBy: { readonly isStreaming: boolean } | undefined;
   #earlierStop: ReportedStop | undefined;
-  #deadLetterWarning: string | undefined;
-  readonly #pod: string;
+  #deadLetters: SourceReport['deadLetters'];
+  #backfill: { readonly report: BackfillReport; readonly at: number } | undefined;
+  readonly #settings: Settings;
   readonly #log: Log;
 
-  constructor(pod: string, log: Log, earlierStop: ReportedStop | undefined) {
-    this.#pod = pod;
+  constructor(settings: Settings, log: Log) {
+    this.#settings = settings;
     this.#log = log;
-    this.#earlierStop = earlierStop;
+  }
+
+  /** Begins this pod's turn. `earlier` is the last report of the pod before it. */
+  activate(earlier: SourceReport | undefined): void {
+    [this.#reason, this.#message] = ['Starting', 'The pod is connecting to the Mysql.'];
+    [this.#standingBy, this.#earlierStop, this.#deadLetters] = [
+      undefined,
+      stopIn(earlier),
+      earlier?.deadLetters,
+    ];
+  }
+
+  /** `active` is the report of the pod that has the lease. */
+  standBy(active: SourceReport | undefined): void {
+    this.#standingBy = { isStreaming: active?.reason === 'Streaming' };
+    [this.#reason, this.waitingSince] = ['Starting', undefined];
+  }
+
+  /** A pod that stands by is ready only if the active one is, because the resync goes by any ready pod. */
+  get isReady(): boolean {
+    return this.#standingBy?.isStreaming ?? this.#reason === 'Streaming';
   }
 
   /**
    * Counts an event that went to the dead-letter sink. The warning in the status names only the first one,
-   * because each change of it causes a reconcile.
+   * and its end changes once an hour, because each change of it causes a reconcile.
    */
   onDeadLetter(why: string): void {
     this.counts.deadLetters += 1;
-    this.#deadLetterWarning ??= `Events have gone to the dead-letter sink, first at ${new Date().toISOString()}, because ${why}.`;
+    const first = this.#keptDeadLetters?.first ?? `first at ${new Date().toISOString()}, because ${why}`;
+    const until = new Date(Math.ceil(Date.now() / HOUR_MS) * HOUR_MS + DEAD_LETTERS_MS).toISOString();
+    this.#deadLetters = { first, until };
     this.#log(`an event went to the dead-letter sink, because ${why}`, 'warn');
   }
 
+  get #keptDeadLetters(): SourceReport['deadLetters'] {
+    return Date.parse(this.#deadLetters?.until ?? '') > Date.now() ? this.#deadLetters : undefined;
+  }
+
   set(reason: SourceReason, message: string): void {
-    if (reason === this.reason && message === this.#message) return;
-    this.reason = reason;
+    if (reason === this.#reason && message === this.#message) return;
+    this.#reason = reason;
     this.#message = message;
     if (reason !== 'Connecting') this.#earlierStop = undefined;
     this.#log(`${reason}: ${message}`, reason === 'Streaming' ? 'info' : 'warn');
@@ -48,18 +89,54 @@ export class Health {
     return this.waitingSince === undefined ? 0 : Math.max(0, Date.now() / 1e3 - this.waitingSince / 1e6);
   }
 
-  get report(): SourceReport {
-    const { reason, lagSeconds: lag } = this;
-    const warnings = this.warnings.concat(this.#deadLetterWarning ?? []);
-    const lagSeconds = LAG_STEPS_SECONDS.find((step) => step <= lag) ?? 0;
+  reportAt(position: Position | undefined): SourceReport {
+    const [{ lagSeconds: lag }, deadLetters] = [this, this.#keptDeadLetters];
+    const warnings = [
+      ...this.warnings,
+      ...(deadLetters
+        ? [
+            `Events have gone to the dead-letter sink, ${deadLetters.first}. This warning stays until ${deadLetters.until}.`,
+          ]
+        : []),
+      ...(position ? this.#warningsAt(position) : []),
+    ];
     return {
-      pod: this.#pod,
-      reason,
+      pod: this.#settings.pod,
+      reason: this.#reason,
       message: this.#message,
-      lagSeconds,
+      lagSeconds: LAG_STEPS_SECONDS.find((step) => step <= lag) ?? 0,
       warnings,
       earlierStop: this.#earlierStop,
+      deadLetters,
+      backfill: this.#backfillAt(position),
     };
+  }
+
+  #warningsAt({ hidden, unsent, backfill, done }: Position): string[] {
+    const { tables, isFull } = unsent;
+    const id = stopId(backfill?.id ?? '', ...tables);
+    // spec.backfill.tables cannot hold every name.
+    const named = isFull || tables.some((name) => /[*`]/.test(name)) ? undefined : tables;
+    return [
+      ...(hidden.recordAt(done).former
+        ? ['The changes from before the last edit of the exclusions still lack what was excluded then.']
+        : []),
+      ...(tables.length > 0
+        ? [
+            `The rows of ${tables.join(', ')}${isFull ? ' and perhaps other tables' : ''} came by a rename, as after an undo, and so had no events. To send them, run: ${backfillCommand(this.#settings, id, named)}`,
+          ]
+        : []),
+    ];
+  }
+
+  #backfillAt(position: Position | undefined): BackfillReport | undefined {
+    const id = this.#settings.backfill?.id;
+    if (id === undefined) return undefined;
+    const report = backfillReport(id, position?.backfill, this.backfillTrouble);
+    const [last, now] = [this.#backfill, performance.now()];
+    if (last?.report.reason !== report.reason || now - last.at >= PROGRESS_MS)
+      this.#backfill = { report, at: now };
+    return this.#backfill?.report;
   }
 
   get metrics(): string {
@@ -68,11 +145,11 @@ export class Health {
       ['events_total', 'Events that the sink or the dead-letter sink has taken.', events],
       ['retries_total', 'Attempts that have failed and are repeated.', retries],
       ['dead_letters_total', 'Events that went to the dead-letter sink.', deadLetters],
-      ['lag_seconds', 'The age of the transaction that is being delivered.', this.lagSeconds],
+      ['lag_seconds', 'The age of the oldest transaction that is being delivered.', this.lagSeconds],
       [
         'streaming',
         '1 while the pod reads the log and the sink takes its events.',
-        Number(this.reason === 'Streaming'),
+        Number(this.#reason === 'Streaming'),
       ],
     ] as const;
     return all

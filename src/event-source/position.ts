@@ -1,11 +1,12 @@
 /** A source's place in the binary log, and the checks that the log of a server continues from there. */
-import type { KnownTransaction, SourcePosition } from '../api/source-record.ts';
+import type { BackfillPosition, KnownTransaction, SourcePosition } from '../api/source-record.ts';
 import type { Transaction } from '../mysql/binlog/gtid-event.ts';
 import { GtidSetBuilder } from '../mysql/binlog/gtid-set-builder.ts';
 import { timelineOf } from '../mysql/group/timeline-marker-gtids.ts';
-import { formatGtidSet, type GtidSet, has, parseGtidSet, union } from '../mysql/gtid.ts';
+import { contains, formatGtidSet, type GtidSet, has, parseGtidSet, union } from '../mysql/gtid.ts';
 import type { Step } from './log/committed-changes.ts';
 import { HiddenColumns } from './log/hidden-columns.ts';
+import { UnsentNotes } from './unsent-notes.ts';
 
 export const gtidOf = ({ source, number }: Transaction): string => `${source}:${number}`;
 
@@ -29,12 +30,23 @@ export class Position {
   readonly timeline: string;
   last: KnownTransaction | undefined;
   hidden: HiddenColumns;
+  backfill: BackfillPosition | undefined;
+  readonly unsent: UnsentNotes;
+  readonly ignoredStatements: string[];
+  #ahead: KnownTransaction | undefined;
+  /** False until this process has read the transaction `#ahead`, which an earlier one has recorded. */
+  #isAheadRead = false;
+  #lastQueued: Transaction | undefined;
   #earlier: GtidSet;
   /** The transactions that were added since `done` was last read, because a union for each would be slow. */
   #added = new GtidSetBuilder();
   #partial: PartialTransaction | undefined;
 
-  constructor({ mysqlUid, timeline, done, last, partial, hidden }: SourcePosition) {
+  constructor(saved: SourcePosition) {
+    const { mysqlUid, timeline, done, last, partial, hidden } = saved;
+    [this.backfill, this.#ahead] = [saved.backfill, saved.ahead];
+    this.unsent = new UnsentNotes(saved.unsent);
+    this.ignoredStatements = [...(saved.ignoredStatements ?? [])];
     this.mysqlUid = mysqlUid;
     this.timeline = timeline;
     this.last = last;
@@ -43,16 +55,35 @@ export class Position {
     this.#partial = partial && { ...partial, events: new Map(Object.entries(partial.events)) };
   }
 
-  /** Returns the position at the present end of a server's log, which keeps what `former` has hidden. */
+  /** Returns the position at the present end of a server's log, which keeps what is still true of `former`. */
   static after(executed: GtidSet, mysqlUid: string, former?: Position): Position {
-    const hidden = former?.hidden.recordAt(executed);
-    return new Position({ mysqlUid, timeline: timelineOf(executed), done: formatGtidSet(executed), hidden });
+    const { hidden, backfill, ignoredStatements } = former?.toJSON() ?? {};
+    // The former exclusions end here, because none of their transactions will be sent.
+    const kept = {
+      hidden: hidden && { ...hidden, former: [] },
+      ignoredStatements,
+      ...(backfill?.isDone && { backfill }),
+    };
+    return new Position({ mysqlUid, timeline: timelineOf(executed), done: formatGtidSet(executed), ...kept });
   }
 
   get done(): GtidSet {
     this.#earlier = union(this.#earlier, this.#added.set);
     this.#added = new GtidSetBuilder();
     return this.#earlier;
+  }
+
+  /** The transactions that a server must have, because the source may have sent events about them. */
+  get known(): GtidSet {
+    return union(this.done, parseGtidSet(this.#ahead?.gtid ?? ''));
+  }
+
+  /** Records that an event of this transaction may be sent before those of earlier ones are delivered. */
+  addQueued(transaction: Transaction): void {
+    if (transaction === this.#lastQueued) return;
+    this.#lastQueued = transaction;
+    this.#isAheadRead ||= !this.#ahead || this.#ahead.gtid === gtidOf(transaction);
+    if (this.#isAheadRead) this.#ahead = knownAs(transaction);
   }
 
   has({ source, number }: Transaction): boolean {
@@ -81,11 +112,13 @@ export class Position {
     this.#added.add(transaction.source, transaction.number);
     this.last = knownAs(transaction, isViewChange);
     if (this.#isPartial(transaction)) this.#partial = undefined;
+    if (this.#ahead?.gtid === this.last.gtid) this.#ahead = undefined;
   }
 
   /** Gives up transactions that cannot be read any more. */
   leaveOut(transactions: GtidSet): void {
     this.#earlier = union(this.#earlier, transactions);
+    if (contains(transactions, parseGtidSet(this.#ahead?.gtid ?? ''))) this.#ahead = undefined;
   }
 
   /**
@@ -93,7 +126,8 @@ export class Position {
    * last transaction is compared at its end, because only that shows whether it is a view change.
    */
   isContradictedBy(transaction: Transaction, step: Step): boolean {
-    if (step.is === 'begin') return contradict(this.#partial, knownAs(transaction));
+    if (step.is === 'begin')
+      return [this.#partial, this.#ahead].some((known) => contradict(known, knownAs(transaction)));
     return step.is === 'end' && contradict(this.last, knownAs(transaction, step.isViewChange));
   }
 
@@ -112,14 +146,11 @@ export class Position {
   toJSON(): SourcePosition {
     const { mysqlUid, timeline, last } = this;
     const partial = this.#partial && { ...this.#partial, events: Object.fromEntries(this.#partial.events) };
-    const { done } = this;
+    const { done, backfill, ignoredStatements } = this;
     return {
-      mysqlUid,
-      timeline,
-      done: formatGtidSet(done),
-      last,
-      partial,
-      hidden: this.hidden.recordAt(done),
+      ...{ mysqlUid, timeline, done: formatGtidSet(done), last, partial, ahead: this.#ahead },
+      ...{ hidden: this.hidden.recordAt(done), backfill, unsent: this.unsent.toJSON() },
+      ...(ignoredStatements.length > 0 && { ignoredStatements }),
     };
   }
 }

@@ -5,6 +5,8 @@ import type { Step } from './log/committed-changes.ts';
 import type { Position } from './position.ts';
 
 export class Progress {
+  /** The message for SinkFailing, while any event has failed for long. */
+  sinkTrouble: string | undefined;
   readonly #health: Health;
   readonly #patienceMs: number;
   #failingSince: number | undefined;
@@ -12,7 +14,6 @@ export class Progress {
   #backlog: GtidSet | undefined;
   /** True if the transaction that is being read has not been read before. */
   #isNew = false;
-  #sinkTrouble: string | undefined;
   #checkTrouble: string | undefined;
 
   /** A failure is reported only once it has lasted for `patienceMs`. */
@@ -26,7 +27,7 @@ export class Progress {
   }
 
   /**
-   * Updates the lag and the state as the log is read. Connecting alone does not count as a success, because a
+   * Updates the lag and the state as the log is delivered. Connecting alone does not count as a success, because a
    * damaged log fails at the same place after each reconnect.
    */
   onStep(step: Step, position: Position): void {
@@ -42,20 +43,7 @@ export class Progress {
 
   onDelivered(): void {
     this.#health.counts.events += 1;
-    this.#sinkTrouble = undefined;
     this.#onSuccess();
-  }
-
-  /**
-   * Ends the state SinkFailing after the sink's final refusal of an event, because that event is not retried.
-   */
-  onRefused(): void {
-    this.#sinkTrouble = undefined;
-  }
-
-  onSinkFailing(why: string): void {
-    this.#sinkTrouble = why;
-    this.#report();
   }
 
   /** `trouble` is why new logins to the primary fail, if they do. */
@@ -71,13 +59,12 @@ export class Progress {
 
   #onSuccess(): void {
     this.#failingSince = undefined;
-    this.#report();
+    this.report();
   }
 
-  #report(): void {
+  report(): void {
     const health = this.#health;
-    if (this.#sinkTrouble)
-      health.set('SinkFailing', `The source keeps trying, because ${this.#sinkTrouble}.`);
+    if (this.sinkTrouble) health.set('SinkFailing', this.sinkTrouble);
     else if (this.#checkTrouble)
       health.set('Connecting', `The source cannot reach the primary: ${this.#checkTrouble}.`);
     else health.set('Streaming', 'The source reads the binary log, and sends its changes to the sink.');

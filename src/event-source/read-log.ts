@@ -1,15 +1,17 @@
 /** Reads a member's binary log from the source's position, and delivers it, until the connection ends. */
-import type { CloudEvent } from 'cloudevents';
 import type { SourceSettings } from '../api/source.ts';
 import type { Transaction } from '../mysql/binlog/gtid-event.ts';
 import { dumpOn } from '../mysql/binlog/stream-events-from-member.ts';
 import { contains, EMPTY, type GtidSet, has, parseGtidSet, subtract, union } from '../mysql/gtid.ts';
 import type { Target } from '../mysql/sql/connect.ts';
 import type { Session } from '../mysql/sql/session.ts';
-import { EventBuilder } from './build-events.ts';
+import { Backfill, type BackfillOptions } from './backfill/backfill.ts';
+import { followUnsent } from './backfill/unsent-tables.ts';
 import { restored } from './choose-log.ts';
+import { RowDecoder } from './decode-rows.ts';
 import { committedChanges, type Step } from './log/committed-changes.ts';
 import type { Selection } from './log/selection.ts';
+import type { Outbox } from './outbox.ts';
 import { gtidOf, type Position } from './position.ts';
 import { TransactionSender } from './send-transactions.ts';
 import { readCharsets, type ServerState } from './server.ts';
@@ -26,36 +28,66 @@ export interface LogChoice {
   readonly only?: GtidSet | undefined;
 }
 
-export interface LogReading extends LogChoice {
+export interface LogReading extends LogChoice, Pick<BackfillOptions, 'onTrouble' | 'retryMs'> {
   readonly settings: SourceSettings;
-  readonly deliver: (event: CloudEvent<string>) => Promise<string | undefined>;
+  readonly outbox: Outbox;
   readonly onSkipped: (what: string) => void;
+  /** Called for each step without rows, once the events before it are delivered. */
   readonly onStep: (step: Step) => void;
   /** Ends the connections. */
   readonly signal: AbortSignal;
 }
 
-/** Resolves when the server ends the dump. Throws Stop, or the error that has ended the connection. */
+/**
+ * Resolves when the server ends the dump. Throws Stop, or the error that has ended the connection. In either
+ * case it first waits for the events that it has read, so that the next connection cannot overtake them.
+ */
 export async function readLog(reading: LogReading): Promise<void> {
-  const { settings, position, selection, target, session, state, only, signal } = reading;
-  const builder = new EventBuilder(settings, await readCharsets(session, target, signal));
+  try {
+    await readSteps(reading);
+  } finally {
+    await reading.outbox.queue.drain();
+  }
+}
+
+async function readSteps(reading: LogReading): Promise<void> {
+  const { settings, position, selection, target, session, only, outbox, signal } = reading;
+  const { queue } = outbox;
+  const charsets = await readCharsets(session, target, signal);
   const isIgnored = (transaction: Transaction): boolean =>
     position.has(transaction) || (only !== undefined && !has(only, transaction.source, transaction.number));
-  const sender = new TransactionSender({ ...reading, builder, skip: settings.skip, isIgnored });
+  const backfill = Backfill.of(only ? undefined : settings.backfill, { ...reading, charsets });
+  const sender = new TransactionSender({
+    ...reading,
+    decoder: new RowDecoder(charsets),
+    backfill,
+    isIgnored,
+  });
+  let transaction: Transaction | undefined;
+  let isNew = false;
+  for await (const step of committedChanges(dumpOn(session, unwantedOf(reading), signal, !only), selection)) {
+    if (step.is === 'begin') [transaction, isNew] = [step.transaction, !isIgnored(step.transaction)];
+    if (transaction) assertNotReused(position, transaction, step);
+    if (queue.isFull) await queue.room();
+    if (step.is !== 'rows') queue.mark(() => reading.onStep(step));
+    await sender.take(step);
+    if (isNew && step.is === 'renames') followUnsent(step.renames, { ...reading, backfill });
+    if (backfill?.follow(step, transaction)) await backfill.advance();
+  }
+}
+
+function assertNotReused(position: Position, transaction: Transaction, step: Step): void {
+  if (position.isContradictedBy(transaction, step))
+    throw restored(
+      position,
+      `The Mysql has lost the transaction ${gtidOf(transaction)}, and has used its GTID again.`,
+    );
+}
+
+/** Returns the transactions that the server need not send. */
+function unwantedOf({ position, state, only }: LogChoice): GtidSet {
   // Ask for the last transaction again, to see that its GTID has not been given to another one.
   const last = parseGtidSet(position.last?.gtid ?? '');
   const again = contains(state.purged, last) ? EMPTY : last;
-  const unwanted = only ? subtract(state.executed, only) : EMPTY;
-  const dump = dumpOn(session, subtract(union(position.done, unwanted), again), signal, !only);
-  let transaction: Transaction | undefined;
-  for await (const step of committedChanges(dump, selection)) {
-    if (step.is === 'begin') transaction = step.transaction;
-    if (transaction && position.isContradictedBy(transaction, step))
-      throw restored(
-        position,
-        `The Mysql has lost the transaction ${gtidOf(transaction)}, and has used its GTID again.`,
-      );
-    reading.onStep(step);
-    await sender.take(step);
-  }
+  return subtract(union(position.done, only ? subtract(state.executed, only) : EMPTY), again);
 }

@@ -13,12 +13,15 @@ const REQUEST_TIMEOUT_MS = 5_000;
 /** Another pod or another MysqlSource has taken the ConfigMap since this pod read it. */
 export class TakenOver extends Error {}
 
+/** The ConfigMap belongs to a new MysqlSource with the same name, so this pod's settings are out of date. */
+export class OtherOwner extends TakenOver {}
+
 export class SourceRecord {
   readonly #send: Send;
   readonly #path: string;
   /** The ConfigMap as it was last read or written, or undefined after a write whose outcome is unknown. */
   #live: Live<ConfigMap> | undefined;
-  /** What the ConfigMap held when this pod started. */
+  /** What the ConfigMap held when this pod began its turn. */
   #loaded: ConfigMap['data'];
   /** The UID of the MysqlSource that owned the ConfigMap when this pod started. */
   #owner: string | undefined;
@@ -33,17 +36,21 @@ export class SourceRecord {
   }
 
   async load(): Promise<Live<ConfigMap>> {
-    this.#live = await this.#request({ method: 'GET' });
+    this.#live = await this.#get();
     this.#loaded = this.#live.data;
-    this.#owner = controllerOf(this.#live)?.uid;
+    this.#owner ??= controllerOf(this.#live)?.uid;
     return this.#live;
   }
 
   /** Writes what has changed. Calls must not overlap. Throws TakenOver, Retryable or Permanent. */
-  async save(position: SourcePosition | undefined, report: SourceReport): Promise<void> {
+  async save(position: SourcePosition | undefined, report: SourceReport, lease?: string): Promise<void> {
     if (performance.now() - this.#answeredAt >= this.#trustMs) this.#live = undefined;
     const live = this.#live ?? (await this.#reread(report.pod));
-    const data = { ...(position && { position: JSON.stringify(position) }), report: JSON.stringify(report) };
+    const data = {
+      ...(position && { position: JSON.stringify(position) }),
+      report: JSON.stringify(report),
+      ...(lease !== undefined && { lease }),
+    };
     if (Object.entries(data).every(([key, text]) => live.data?.[key] === text)) return;
     const { resourceVersion } = live.metadata;
     this.#live = undefined;
@@ -57,14 +64,19 @@ export class SourceRecord {
 
   /** A ConfigMap that was created again has no position, and gets this pod's. */
   async #reread(pod: string): Promise<Live<ConfigMap>> {
-    const live = await this.#request({ method: 'GET' });
-    if (this.#owner && controllerOf(live)?.uid !== this.#owner)
-      throw new TakenOver('the ConfigMap belongs to another MysqlSource of the same name');
+    const live = await this.#get();
     const writer = reportIn(live)?.pod;
     const isAsLoaded = JSON.stringify(live.data) === JSON.stringify(this.#loaded);
     if (positionIn(live) && writer !== pod && !isAsLoaded)
       throw new TakenOver(`the pod ${writer} has taken over the source's position`);
     this.#live = live;
+    return live;
+  }
+
+  async #get(): Promise<Live<ConfigMap>> {
+    const live = await this.#request({ method: 'GET' });
+    if (this.#owner && controllerOf(live)?.uid !== this.#owner)
+      throw new OtherOwner('the ConfigMap belongs to another MysqlSource of the same name');
     return live;
   }
 

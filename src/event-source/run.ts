@@ -5,30 +5,24 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ConfigMap } from 'kubernetes-types/core/v1.d.ts';
-import { refKey } from '../api/object-names-labels-and-ports.ts';
-import { eventSourceOf, sourceSubject } from '../api/source.ts';
-import { positionIn, reportIn, stopIn } from '../api/source-record.ts';
+import { positionIn, reportIn } from '../api/source-record.ts';
 import type { Live } from '../kubernetes/client-interface.ts';
 import type { Send } from '../kubernetes/request.ts';
-import { eventHeaders } from '../runtime/event/headers.ts';
-import { NOTIFICATION } from '../runtime/event/route-to-mysql.ts';
-import { send } from '../runtime/http/send-internal-request.ts';
 import { messageOf } from '../util/error-message.ts';
 import type { Log } from '../util/log-types.ts';
 import { type FollowerOptions, PrimaryFollower, TIMING } from './follow-primary.ts';
 import { Health } from './health.ts';
+import { awaitLease, Lease, RELEASED } from './lease.ts';
+import { Notifier } from './notifier.ts';
 import { Position } from './position.ts';
-import { SourceRecord, TakenOver } from './record.ts';
+import { OtherOwner, SourceRecord, TakenOver } from './record.ts';
 import type { PodSettings } from './settings-from-env.ts';
-
-/** The timeout of a notification, which allows for a cold start, and the wait after one that has failed. */
-const NOTIFY_MS = { timeout: 15_000, afterFailure: 10_000 } as const;
 
 export interface RunOptions extends Pick<FollowerOptions, 'timing'> {
   readonly settings: PodSettings;
   readonly api: Send;
   readonly log: Log;
-  /** Ends the run, after the event that is on its way and a last record of the position. */
+  /** Ends the run, after the events that are on their way and a last record of the position. */
   readonly signal: AbortSignal;
 }
 
@@ -44,43 +38,72 @@ function startIn(record: Live<ConfigMap>): FollowerOptions['start'] {
 }
 
 /**
- * Throws TakenOver if another pod has recorded a position, and Retryable or Permanent if none can be read.
+ * Throws TakenOver if another pod has recorded a position, and Retryable or Permanent if none can be read. One
+ * of several pods waits for its next turn instead.
  */
-export async function runSource({
-  settings,
-  api,
-  log,
-  signal: ending,
-  timing = TIMING,
-}: RunOptions): Promise<void> {
+export async function runSource(options: RunOptions): Promise<void> {
+  const { settings, api, log, signal, timing = TIMING } = options;
   const record = new SourceRecord(api, settings, timing.checkMs);
-  const loaded = await record.load();
-  const health = new Health(settings.pod, log, stopIn(reportIn(loaded)));
-  const start = startIn(loaded);
+  const health = new Health(settings, log);
+  await using server = createServer(({ url }, response) => {
+    response.setHeader('connection', 'close');
+    if (url === '/metrics')
+      response.setHeader('content-type', 'text/plain; version=0.0.4').end(health.metrics);
+    else response.writeHead(health.isReady ? 200 : 503).end();
+  });
+  await once(server.listen(settings.statusPort, settings.statusHost), 'listening');
+  using _ = { [Symbol.dispose]: () => server.closeAllConnections() };
+  if (!settings.takesTurns) return await beActive(options, { record, health, loaded: await record.load() });
+
+  const { pod } = settings;
+  const onRead = (live: Live<ConfigMap>): void => health.standBy(reportIn(live));
+  while (!signal.aborted) {
+    const loaded = await awaitLease({ record, pod, durationMs: timing.leaseMs, onRead, signal });
+    if (!loaded) return;
+    await beActive(options, { record, health, loaded, lease: new Lease(pod, timing.leaseMs) }).catch(
+      async (error: unknown) => {
+        if (error instanceof OtherOwner) throw error;
+        log(`this pod stands by, because ${messageOf(error)}`, 'warn');
+        health.standBy(undefined);
+        await pause(timing.saveMs);
+      },
+    );
+  }
+}
+
+interface Turn {
+  readonly record: SourceRecord;
+  readonly health: Health;
+  /** The ConfigMap as it was just read. */
+  readonly loaded: Live<ConfigMap>;
+  readonly lease?: Lease;
+}
+
+async function beActive(
+  { settings, log, signal: ending, timing = TIMING }: RunOptions,
+  { record, health, loaded, lease }: Turn,
+): Promise<void> {
+  health.activate(reportIn(loaded));
   let saving: Promise<unknown> = Promise.resolve();
   let savedReport = '';
-  const save = (): Promise<void> => {
-    const saved = saving.then(async () => {
-      const { report } = health;
-      await record.save(follower.position?.toJSON(), report);
-      savedReport = JSON.stringify(report);
-    });
+  const write = async (leaseValue?: string): Promise<void> => {
+    const report = health.reportAt(follower.position);
+    await record.save(follower.position?.toJSON(), report, leaseValue);
+    savedReport = JSON.stringify(report);
+  };
+  const inTurn = (work: () => Promise<void>): Promise<void> => {
+    const saved = saving.then(work);
     saving = saved.catch(() => undefined);
     return saved;
   };
-  const follower = new PrimaryFollower({ settings, health, log, start, save, timing });
+  const save = (): Promise<void> => inTurn(() => lease?.renew(write) ?? write());
+  const follower = new PrimaryFollower({ settings, health, log, start: startIn(loaded), save, timing });
   // Claim the record before anything is sent, so that an earlier pod that still runs finds it changed.
   await save();
 
-  await using server = createServer(({ url }, response) => {
-    if (url === '/metrics')
-      response.setHeader('content-type', 'text/plain; version=0.0.4').end(health.metrics);
-    else response.writeHead(health.reason === 'Streaming' ? 200 : 503).end();
-  });
-  await once(server.listen(settings.statusPort, settings.statusHost), 'listening');
-
   const takenOver = new AbortController();
-  const signal = AbortSignal.any([ending, takenOver.signal]);
+  const lost = AbortSignal.any([takenOver.signal, ...(lease ? [lease.signal] : [])]);
+  const signal = AbortSignal.any([ending, lost]);
   const following = follower.run(signal);
   const notifier = new Notifier(settings);
   let failure = '';
@@ -97,41 +120,10 @@ export async function runSource({
     // The reconciler also has to hear of a failure, because it creates a deleted ConfigMap again.
     notifier.tell(failure || savedReport);
   }
+  // Keep the lease while the open requests get their answers, so that no other pod overtakes them.
+  const renewing = setInterval(() => lease && !lost.aborted && save().catch(() => undefined), timing.saveMs);
   await following;
-  server.closeAllConnections();
-  takenOver.signal.throwIfAborted();
-  await save();
-}
-
-/** Requests a reconcile of the source whenever its state has changed, until one request has been accepted. */
-class Notifier {
-  readonly #settings: PodSettings;
-  #told = '';
-  #isBusy = false;
-
-  constructor(settings: PodSettings) {
-    this.#settings = settings;
-  }
-
-  tell(state: string): void {
-    if (state !== this.#told && !this.#isBusy) void this.#post(state);
-  }
-
-  async #post(state: string): Promise<void> {
-    const settings = this.#settings;
-    this.#isBusy = true;
-    const attributes = {
-      type: NOTIFICATION,
-      source: eventSourceOf(settings),
-      subject: refKey(sourceSubject(settings)),
-    };
-    const response = await send(new URL(settings.notifyUrl), {
-      method: 'POST',
-      headers: eventHeaders(attributes),
-      timeoutMs: NOTIFY_MS.timeout,
-    }).catch(() => undefined);
-    if (response?.ok) this.#told = state;
-    else await pause(NOTIFY_MS.afterFailure, undefined, { ref: false });
-    this.#isBusy = false;
-  }
+  clearInterval(renewing);
+  lost.throwIfAborted();
+  await inTurn(() => write(lease && RELEASED));
 }

@@ -1,20 +1,27 @@
-/** Delivers the committed changes of one binlog stream, and advances the position after each event. */
-import type { CloudEvent } from 'cloudevents';
+/** Puts the committed changes of one binlog stream into the queue, and advances the position behind them. */
+import type { SourceSettings } from '../api/source.ts';
 import type { Transaction } from '../mysql/binlog/gtid-event.ts';
+import type { RowChange } from '../mysql/binlog/row-images.ts';
 import { messageOf } from '../util/error-message.ts';
-import { type EventBuilder, eventId, subjectOf } from './build-events.ts';
-import type { CommittedChange, Step } from './log/committed-changes.ts';
+import type { Backfill } from './backfill/backfill.ts';
+import { idPrefixOf, kindOfDdl, type Origin, originOf } from './build-events.ts';
+import { kindOf, type RowDecoder, rowsOf } from './decode-rows.ts';
+import type { Step } from './log/committed-changes.ts';
+import type { ColumnRules } from './log/hidden-columns.ts';
+import type { Rename } from './log/renames.ts';
+import type { DdlEntry, Obstacle, RowsEntry } from './log/statement-entries.ts';
+import type { Outbox } from './outbox.ts';
 import { gtidOf, type Position } from './position.ts';
 import { ConversionFailed } from './server.ts';
 import { ColumnsExposed, Stop, stopId } from './stop.ts';
+import type { DecodedRow } from './values/row-encoder.ts';
 
 export interface SenderOptions {
+  readonly settings: Pick<SourceSettings, 'skip' | 'excludeOperations'>;
   readonly position: Position;
-  readonly builder: EventBuilder;
-  /** Resolves with the reason if the event was refused for good. */
-  readonly deliver: (event: CloudEvent<string>) => Promise<string | undefined>;
-  /** The id of the stop that the user allows to be skipped. */
-  readonly skip: string | undefined;
+  readonly decoder: RowDecoder;
+  readonly outbox: Outbox;
+  readonly backfill: Backfill | undefined;
   readonly onSkipped: (what: string) => void;
   /** Returns true for a transaction that is neither sent nor counted as done. */
   readonly isIgnored: (transaction: Transaction) => boolean;
@@ -23,7 +30,7 @@ export interface SenderOptions {
 export class TransactionSender {
   readonly #options: SenderOptions;
   #transaction: Transaction | undefined;
-  /** The number of the transaction's events so far, by their subject. */
+  /** The number of the transaction's events so far, by their subject. Those that are left out count too. */
   #numbers = new Map<string, number>();
 
   constructor(options: SenderOptions) {
@@ -32,87 +39,125 @@ export class TransactionSender {
 
   /** Throws Stop at a change that can be neither delivered nor skipped. */
   async take(step: Step): Promise<void> {
+    const { position, outbox, isIgnored } = this.#options;
     if (step.is === 'begin') {
-      this.#transaction = this.#options.isIgnored(step.transaction) ? undefined : step.transaction;
+      this.#transaction = isIgnored(step.transaction) ? undefined : step.transaction;
       this.#numbers = new Map();
     }
     const transaction = this.#transaction;
     if (!transaction) return;
-    const { position } = this.#options;
-    if (step.is === 'end') position.addTransaction(transaction, step.isViewChange);
-    else if (step.is === 'obstacle') this.#stopUnlessSkipped(transaction, step.why);
-    else if (step.is === 'renames') position.hidden = position.hidden.following(step.renames, transaction);
-    else if (step.is === 'rows' || step.is === 'ddl') await this.#sendChange(transaction, step);
+    if (step.is === 'end') outbox.queue.mark(() => position.addTransaction(transaction, step.isViewChange));
+    else if (step.is === 'rows') await this.#sendRows(transaction, step);
+    else if (step.is === 'ddl') await this.#sendDdl(transaction, step);
+    else if (step.is === 'renames') await this.#followRenames(transaction, step.renames);
+    else if (step.is === 'obstacle') await this.#stopUnlessSkipped(transaction, step);
   }
 
-  async #sendChange(transaction: Transaction, change: CommittedChange): Promise<void> {
-    const { position, builder } = this.#options;
-    const subject = subjectOf(change);
+  /** Returns the number of a subject's next event, or undefined if that was delivered before a restart. */
+  #nextNumber(transaction: Transaction, { subject }: Origin): number | undefined {
+    const number = (this.#numbers.get(subject) ?? 0) + 1;
+    this.#numbers.set(subject, number);
+    return number > this.#options.position.delivered(transaction, subject) ? number : undefined;
+  }
+
+  async #sendRows(transaction: Transaction, change: RowsEntry): Promise<void> {
+    const { settings, position, outbox, backfill } = this.#options;
     const rules = position.hidden.rulesFor(transaction);
-    if (change.is === 'rows' && rules.hidesTable(change.map)) return;
-    const undecodable = (error: unknown): undefined => {
-      if (error instanceof ConversionFailed) throw error;
-      if (error instanceof ColumnsExposed) this.#stopAtExposed(transaction, error);
-      this.#stopUnlessSkipped(transaction, `a row of ${subject} cannot be decoded: ${messageOf(error)}`);
-    };
-    // Each event is built while the one before it is on its way, but is sent only after that one.
-    let previous: Promise<void> | undefined;
-    try {
-      for (const pending of guarded(builder.eventsOf(change, rules), undecodable)) {
-        const number = (this.#numbers.get(subject) ?? 0) + 1;
-        this.#numbers.set(subject, number);
-        if (number <= position.delivered(transaction, subject)) continue;
-        const id = eventId(position.timeline, transaction, subject, number);
-        const [event] = await Promise.all([
-          builder.build(id, transaction, change, pending).catch(undecodable),
-          previous,
-        ]);
-        previous = this.#send(event).then(() => position.addEvent(transaction, subject, number));
-      }
-    } finally {
-      await previous;
+    if (rules.hidesTable(change.map)) return;
+    const [kind, origin] = [kindOf(change), originOf(change.map, transaction)];
+    const isSent = !settings.excludeOperations.includes(kind);
+    const reader = backfill?.readerOf(change.map);
+    const prefix = idPrefixOf(position.timeline, transaction, origin.subject);
+    for (const row of await this.#rowsOf(transaction, change)) {
+      const number = this.#nextNumber(transaction, origin);
+      if (!(isSent && number) && !reader) continue;
+      const pending = this.#decode(transaction, change, row, rules);
+      const decoded = pending instanceof Promise ? await pending : pending;
+      reader?.(decoded, isSent);
+      if (!(isSent && number && decoded)) continue;
+      if (outbox.queue.isFull) await outbox.queue.room();
+      position.addQueued(transaction);
+      const event = outbox.builder.ofRow(prefix + number, kind, origin, decoded);
+      outbox.addRow(event, kind, origin, decoded, () =>
+        position.addEvent(transaction, origin.subject, number),
+      );
     }
   }
 
-  /** An event that may be skipped is still sent once more, because the sink may have been mended. */
-  async #send(event: CloudEvent<string> | undefined): Promise<void> {
-    if (!event) return;
-    const { deliver, skip, onSkipped } = this.#options;
-    const why = await deliver(event);
-    if (why === undefined) return;
-    const message = `The event ${event.id} was not delivered: ${why}.`;
-    const id = stopId(event.id);
-    if (id === skip) return onSkipped(message);
-    const skipping = 'To send it again, and to leave it out if it is refused again';
-    throw new Stop('EventRejected', id, message, skipping);
+  /** Returns the rows of a row event up to the first one that cannot be told from the next. */
+  async #rowsOf(transaction: Transaction, change: RowsEntry): Promise<RowChange[]> {
+    const rows: RowChange[] = [];
+    try {
+      for (const row of rowsOf(change)) rows.push(row);
+    } catch (error) {
+      await this.#onUndecodable(transaction, change, error);
+    }
+    return rows;
   }
 
-  /** If the user allows the columns to be sent, this ends the connection, so that the row is read again. */
-  #stopAtExposed(transaction: Transaction, exposed: ColumnsExposed): never {
-    const { position, skip, onSkipped } = this.#options;
-    const id = stopId(position.timeline, gtidOf(transaction), exposed.message);
-    if (id !== skip) throw new Stop('ColumnRenamed', id, exposed.message, 'To send those values instead');
-    position.hidden = position.hidden.releasing(exposed.table);
-    onSkipped(exposed.message);
-    throw exposed;
+  /** Returns undefined for a row that cannot be decoded, if the user has allowed to leave it out. */
+  #decode(
+    transaction: Transaction,
+    change: RowsEntry,
+    row: RowChange,
+    rules: ColumnRules,
+  ): DecodedRow | Promise<DecodedRow | undefined> {
+    try {
+      const decoded = this.#options.decoder.decode(change, row, rules);
+      return decoded instanceof Promise
+        ? decoded.catch((error: unknown) => this.#onUndecodable(transaction, change, error))
+        : decoded;
+    } catch (error) {
+      return this.#onUndecodable(transaction, change, error);
+    }
   }
 
-  #stopUnlessSkipped(transaction: Transaction, why: string): void {
-    const { position, skip, onSkipped } = this.#options;
+  async #onUndecodable(transaction: Transaction, { map }: RowsEntry, error: unknown): Promise<undefined> {
+    if (error instanceof ConversionFailed) throw error;
+    if (error instanceof ColumnsExposed)
+      return this.#options.outbox.stopAtExposed(gtidOf(transaction), error);
+    const why = `a row of ${originOf(map, transaction).subject} cannot be decoded: ${messageOf(error)}`;
+    await this.#stopUnlessSkipped(transaction, { is: 'obstacle', why });
+  }
+
+  /** DDL runs alone, because it can concern every row. */
+  async #sendDdl(transaction: Transaction, ddl: DdlEntry): Promise<void> {
+    const { settings, position, outbox } = this.#options;
+    const origin = originOf(ddl, transaction);
+    const number = this.#nextNumber(transaction, origin);
+    if (!number || settings.excludeOperations.includes(kindOfDdl(ddl))) return;
+    const id = idPrefixOf(position.timeline, transaction, origin.subject) + number;
+    await outbox.queue.drain();
+    position.addQueued(transaction);
+    outbox.add(outbox.builder.ofDdl(id, origin, ddl), { lane: origin.subject }, () =>
+      position.addEvent(transaction, origin.subject, number),
+    );
+    await outbox.queue.drain();
+  }
+
+  /** The position gets the new names only after the earlier events, which a restart may have to build again. */
+  async #followRenames(transaction: Transaction, renames: readonly Rename[]): Promise<void> {
+    const { position, outbox } = this.#options;
+    const hidden = position.hidden.following(renames, transaction);
+    if (hidden === position.hidden) return;
+    await outbox.queue.drain();
+    position.hidden = hidden;
+  }
+
+  async #stopUnlessSkipped(transaction: Transaction, { why, otherTable }: Obstacle): Promise<void> {
+    const { settings, position, outbox, onSkipped } = this.#options;
+    if (otherTable && position.ignoredStatements.includes(otherTable)) return;
+    await outbox.queue.drain();
     const message = `The transaction ${gtidOf(transaction)} cannot be sent whole, because ${why}.`;
     const id = stopId(position.timeline, gtidOf(transaction));
-    if (id !== skip && !position.skipsUndecodable(transaction))
-      throw new Stop('NotDecodable', id, message, 'To leave out what cannot be sent of it');
-    position.skipUndecodable(transaction);
+    const idOfTable = otherTable && stopId('statements', otherTable);
+    if (otherTable && idOfTable === settings.skip) position.ignoredStatements.push(otherTable);
+    else if (id === settings.skip || position.skipsUndecodable(transaction))
+      position.skipUndecodable(transaction);
+    else if (idOfTable) {
+      const skipping = `If no trigger, view or function carries such writes to a selected table, they do not matter. To pass over all statements that write to ${otherTable}`;
+      throw new Stop('NotDecodable', idOfTable, message, skipping);
+    } else throw new Stop('NotDecodable', id, message, 'To leave out what cannot be sent of it');
     onSkipped(message);
-  }
-}
-
-/** Passes on the items, and hands an error of their iterator to `onError`, but none of the caller's loop. */
-function* guarded<Item>(items: Iterable<Item>, onError: (error: unknown) => void): Generator<Item> {
-  try {
-    yield* items;
-  } catch (error) {
-    onError(error);
   }
 }

@@ -1,11 +1,20 @@
 /** Reads the settings of a source's pod from its environment and its mounted Secrets. */
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pinnedCertificateFingerprints } from '../api/secret-keys-and-values.ts';
-import { SOURCE_STATUS_PORT, SOURCE_USER, type SourceSettings } from '../api/source.ts';
+import {
+  HEADERS_FOLDERS,
+  type SinkAddress,
+  SOURCE_STATUS_PORT,
+  SOURCE_USER,
+  type SourceSettings,
+} from '../api/source.ts';
 import type { Target } from '../mysql/sql/connect.ts';
+import type { Destination } from './endpoint.ts';
 
 export interface PodSettings extends SourceSettings {
+  readonly sink: Destination;
+  readonly deadLetterSink?: Destination;
   readonly pod: string;
   readonly notifyUrl: string;
   readonly statusHost: string | undefined;
@@ -25,6 +34,17 @@ function textOf(folder: string, key: string): string {
   } catch {
     return '';
   }
+}
+
+/** Each key of a mounted Secret is a header. The kubelet's own files begin with two dots. */
+function withHeaders(address: SinkAddress, folder: string): Destination {
+  const readHeaders = (): Record<string, string> =>
+    Object.fromEntries(
+      readdirSync(folder).flatMap((name) =>
+        name.startsWith('..') ? [] : [[name, textOf(folder, name).trim()]],
+      ),
+    );
+  return address.headersFrom ? { ...address, readHeaders } : address;
 }
 
 export function settingsFrom(env: NodeJS.ProcessEnv): PodSettings {
@@ -51,6 +71,13 @@ export function settingsFrom(env: NodeJS.ProcessEnv): PodSettings {
   const [primary, members] = [required('PRIMARY'), env.MEMBERS?.split(',').filter(Boolean) ?? []];
   return {
     ...settings,
+    sink: withHeaders(settings.sink, env.SINK_HEADERS ?? HEADERS_FOLDERS.sink),
+    ...(settings.deadLetterSink && {
+      deadLetterSink: withHeaders(
+        settings.deadLetterSink,
+        env.DEAD_LETTER_HEADERS ?? HEADERS_FOLDERS.deadLetterSink,
+      ),
+    }),
     pod: required('POD_NAME'),
     notifyUrl: required('NUDGE_URL'),
     statusHost: env.LISTEN_HOST,

@@ -1,16 +1,18 @@
 import assert from 'node:assert/strict';
+import type { ServerResponse } from 'node:http';
 import { test } from 'node:test';
-import { CloudEvent } from 'cloudevents';
 import { Receiver } from '../../test/support/event-receiver.ts';
+import { Endpoint } from './endpoint.ts';
 import { Sink, type SinkSettings } from './sink.ts';
 
-const EVENT = new CloudEvent({
+const ATTRIBUTES = { id: 'one', source: '/test', type: 'test', specversion: '1.0' };
+const headers = Object.entries(ATTRIBUTES).flatMap(([name, value]) => [`ce-${name}`, value]);
+const EVENT = {
   id: 'one',
-  source: '/test',
-  type: 'test',
-  datacontenttype: 'application/json',
-  data: '{}',
-});
+  identity: 'one',
+  headers: [...headers, 'content-type', 'application/json'],
+  body: '{}',
+};
 const { signal } = new AbortController();
 
 /** Delivers one event to a sink that answers with these statuses in turn, and then with 200. */
@@ -24,7 +26,11 @@ async function deliver(statuses: readonly number[], changes: Partial<SinkSetting
     ...changes,
   } as const;
   const sink = new Sink(settings, { onRetry: () => undefined, onDeadLetter: () => undefined });
-  return { why: await sink.deliver(EVENT, signal), attempts: receiver.attempts.length, url: receiver.url };
+  return {
+    why: await sink.deliver(EVENT, { signal }),
+    attempts: receiver.attempts.length,
+    url: receiver.url,
+  };
 }
 
 test('a source sends an event again after the statuses that Knative retries, and after no other', async () => {
@@ -65,7 +71,7 @@ test('a source retries a sink that does not answer in time, and waits for as lon
   receiver.answer = (_, response) =>
     receiver.attempts.length === 1 ? undefined : void response.writeHead(429, { 'retry-after': '120' }).end();
   const reasons: string[] = [];
-  const onRetry = (why: string) => {
+  const onRetry = (_: unknown, { why }: { why: string }) => {
     reasons.push(why);
     if (why.includes('429')) setTimeout(() => ending.abort(), 100);
   };
@@ -73,7 +79,42 @@ test('a source retries a sink that does not answer in time, and waits for as lon
     { sink: { url: receiver.url }, backoff: { policy: 'exponential', delayMs: 1 }, timeoutMs: 300 },
     { onRetry, onDeadLetter: () => assert.fail() },
   );
-  await assert.rejects(sink.deliver(EVENT, ending.signal), { name: 'AbortError' });
+  await assert.rejects(sink.deliver(EVENT, ending), { name: 'AbortError' });
   assert.match(reasons[0] ?? '', /no answer within 0.3 s/);
   assert.equal(reasons.filter((why) => why.includes('429')).length, 1);
+});
+
+test("a refusal quotes the sink's Location and the start of its text, but no value of the headers from a Secret", async () => {
+  await using receiver = await Receiver.start();
+  await using letters = await Receiver.start();
+  receiver.answer = (_, response) =>
+    void response
+      .writeHead(308, { location: 'https://new.test/?t=t0k%2Fen' })
+      .end(`unknown\n\x1b[31mtoken t0k/en ${'x'.repeat(100_000)}`);
+  letters.answer = () => 400;
+  const readHeaders = () => ({ Authorization: 'Bearer t0k/en', 'ce-id': 'forged' });
+  const { why = '' } = await deliver([], {
+    sink: { url: receiver.url, readHeaders },
+    deadLetterSink: { url: letters.url },
+  });
+  assert.match(
+    why,
+    /^the sink answers 308 with the Location "https:\/\/new.test\/\?t=\*\*\*" and the text "unknown \[31mtoken \*\*\* x{177}…", and/,
+  );
+  assert.match(`${receiver.requests}`, /Authorization Bearer t0k\/en/);
+  assert.doesNotMatch(
+    `${receiver.requests.join().replace(/Bearer t0k/, '')} ${letters.requests}`,
+    /forged|t0k/,
+  );
+});
+
+test('the timeout of one request ends no other', async () => {
+  await using receiver = await Receiver.start();
+  const held = Promise.withResolvers<ServerResponse>();
+  receiver.answer = ({ data }, response) => void (data.isAnswered && held.resolve(response));
+  const endpoint = new Endpoint('the sink', { url: receiver.url });
+  const other = endpoint.post({ ...EVENT, body: '{"isAnswered":true}' }, 60_000);
+  assert.match((await endpoint.post(EVENT, 50))?.why ?? '', /no answer within 0.05 s/);
+  (await held.promise).writeHead(204).end();
+  assert.equal(await other, undefined);
 });

@@ -1,21 +1,27 @@
 /**
- * Posts events to the sink, one at a time, by the rules of Knative's data plane
- * (github.com/knative/specs, specs/eventing/data-plane.md).
+ * Posts an event to the sink, by the rules of Knative's data plane (github.com/knative/specs,
+ * specs/eventing/data-plane.md).
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import type { CloudEvent } from 'cloudevents';
 import type { SourceSettings } from '../api/source.ts';
-import { Endpoint, type Failure } from './endpoint.ts';
+import type { OutgoingEvent } from './build-events.ts';
+import { type Destination, Endpoint, type Failure } from './endpoint.ts';
+import { failingId } from './stop.ts';
 
-export type SinkSettings = Pick<
-  SourceSettings,
-  'sink' | 'deadLetterSink' | 'retries' | 'backoff' | 'timeoutMs'
->;
+export interface SinkSettings extends Pick<SourceSettings, 'retries' | 'backoff' | 'timeoutMs' | 'skip'> {
+  readonly sink: Destination;
+  readonly deadLetterSink?: Destination | undefined;
+}
 
 export interface SinkObserver {
   /** Called before each retry, with the time since the event's first attempt. */
-  onRetry(why: string, failingMs: number): void;
+  onRetry(event: OutgoingEvent, failure: Failure, failingMs: number): void;
   onDeadLetter(why: string): void;
+}
+
+/** Its signal ends the waits between an event's attempts, but never a request. */
+export interface Attempts {
+  readonly signal: AbortSignal;
 }
 
 const RETRIED_STATUSES: readonly number[] = [404, 408, 409, 429];
@@ -40,36 +46,35 @@ export class Sink {
 
   /**
    * Resolves with undefined once the sink or the dead-letter sink has taken the event, or with the reason why
-   * neither will. `signal` ends the waits between attempts, but never an attempt.
+   * neither will.
    */
-  async deliver(event: CloudEvent<string>, signal: AbortSignal): Promise<string | undefined> {
-    const failure = await this.#postWithRetries(this.#sink, event, signal, this.#settings.retries);
+  async deliver(event: OutgoingEvent, attempts: Attempts): Promise<string | undefined> {
+    const failure = await this.#postWithRetries(this.#sink, event, attempts, this.#settings.retries);
     if (!failure || !this.#deadLetters) return failure?.why;
     const { origin, pathname } = new URL(this.#settings.sink.url);
-    const marked = event.cloneWith(
-      { knativeerrordest: origin + pathname, ...(failure.status && { knativeerrorcode: failure.status }) },
-      false,
-    );
-    const second = await this.#postWithRetries(this.#deadLetters, marked, signal);
+    const marks = ['ce-knativeerrordest', origin + pathname];
+    if (failure.status) marks.push('ce-knativeerrorcode', `${failure.status}`);
+    const marked = { ...event, headers: event.headers.concat(marks) };
+    const second = await this.#postWithRetries(this.#deadLetters, marked, attempts);
     if (!second) this.#observer.onDeadLetter(failure.why);
     return second && `${failure.why}, and ${second.why}`;
   }
 
   async #postWithRetries(
     endpoint: Endpoint,
-    event: CloudEvent<string>,
-    signal: AbortSignal,
+    event: OutgoingEvent,
+    attempts: Attempts,
     retries = Number.POSITIVE_INFINITY,
   ): Promise<Failure | undefined> {
-    const { timeoutMs, backoff } = this.#settings;
+    const { timeoutMs, backoff, skip } = this.#settings;
     const began = performance.now();
     for (let retry = 1; ; retry += 1) {
       const failure = await endpoint.post(event, timeoutMs);
-      if (!failure || !mayRetry(failure) || retry > retries) return failure;
-      this.#observer.onRetry(failure.why, performance.now() - began);
+      if (!failure || !mayRetry(failure) || retry > retries || skip === failingId(event)) return failure;
+      this.#observer.onRetry(event, failure, performance.now() - began);
       const factor = backoff.policy === 'linear' ? retry : 2 ** Math.min(retry - 1, 30);
       const wait = Math.max(Math.min(backoff.delayMs * factor, MAX_BACKOFF_MS), backoff.delayMs);
-      await pause(Math.max(wait, failure.retryAfterMs ?? 0), undefined, { signal });
+      await pause(Math.max(wait, failure.retryAfterMs ?? 0), undefined, { signal: attempts.signal });
     }
   }
 }

@@ -1,5 +1,6 @@
 /** The error with which a source stops, rather than skip a change in silence. */
 import { hash } from 'node:crypto';
+import { ANNOTATION, type MysqlRef } from '../api/object-names-labels-and-ports.ts';
 import type { StopReason } from '../api/source.ts';
 import { abbreviateList } from '../util/abbreviate-list.ts';
 import type { TableRef } from './log/renames.ts';
@@ -11,6 +12,12 @@ const MAX_NAMED = 10;
  * in the log, so an annotation that stays in a manifest allows nothing else.
  */
 export const stopId = (...cause: readonly string[]): string => hash('sha256', cause.join('\0')).slice(0, 12);
+
+/** Returns the id with which the user gives up an event that the source would go on retrying. */
+export const failingId = ({ identity }: { readonly identity: string }): string => stopId('failing', identity);
+
+export const skipCommand = ({ namespace, name }: MysqlRef, id: string): string =>
+  `kubectl annotate --overwrite -n ${namespace} mysqlsource ${name} ${ANNOTATION.skip}=${id}`;
 
 /** A row has columns that may hold the values of a hidden column, because of a rename or a copy. */
 export class ColumnsExposed extends Error {
@@ -38,11 +45,14 @@ export class Stop extends Error {
    * does.
    */
   readonly skipping: string;
+  /** True if the sink's copy may be wrong after the skip, so that it needs a backfill. */
+  readonly needsBackfill: boolean;
 
-  constructor(reason: StopReason, id: string, message: string, skipping: string) {
+  constructor(reason: StopReason, id: string, message: string, skipping: string, needsBackfill = false) {
     super(message);
     this.reason = reason;
     this.id = id;
     this.skipping = skipping;
+    this.needsBackfill = needsBackfill;
   }
 }

@@ -17,6 +17,7 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
 
   'event-source/values': 'mysql',
   'event-source/log': 'api mysql',
+  'event-source/delivery': 'event-source/values',
   'event-source': 'api kubernetes mysql runtime event-source/*',
 
   'pooler/protocol': '',
@@ -76,6 +77,7 @@ export const PURE = [
   'agent/tasks',
   'event-source/values',
   'event-source/log',
+  'event-source/delivery',
   'pooler/protocol',
   'pooler/session',
   'pooler/pool',

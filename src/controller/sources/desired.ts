@@ -23,6 +23,7 @@ import {
 } from '../../api/object-names-labels-and-ports.ts';
 import { EARLIER_CERTIFICATES_KEY, PAIR_KEY } from '../../api/secret-keys-and-values.ts';
 import {
+  HEADERS_FOLDERS,
   isAtRest,
   type MysqlSource,
   SOURCE_STATUS_PORT,
@@ -33,8 +34,9 @@ import {
   sourceSelector,
 } from '../../api/source.ts';
 import { LOST_POSITION } from '../../api/source-record.ts';
-import { inheritedLabels } from '../desired/job-affinity-and-metadata.ts';
+import { inheritedAnnotations, inheritedLabels } from '../desired/job-affinity-and-metadata.ts';
 import { quotaLimits } from '../desired/limits-for-resource-quota.ts';
+import { leavingLostNodes } from '../desired/lost-node-tolerations.ts';
 import type { DesiredSettings } from '../desired/operator-settings-types.ts';
 import { withCommonMetadata } from '../desired/owner-references.ts';
 import { podSecurity, restricted } from '../desired/pod-security.ts';
@@ -50,6 +52,10 @@ export interface SourceContext {
   /** The operator's own image, which contains the source's program. */
   readonly image: string;
   readonly settings: Pick<DesiredSettings, 'notifyUrl' | 'podDefaults'>;
+  /** The name of the pods' ServiceAccount. */
+  readonly account: string;
+  /** True if a pod has not gone long after its deletion, as on a node that has lost power. */
+  readonly hasLostPod: boolean;
 }
 
 /** These flags keep the young generation small, and make V8 free the buffers of large rows soon. */
@@ -90,7 +96,7 @@ export const sourceRecord = (context: SourceContext, isNew: boolean): Named<Conf
 export const sourceAccount = (context: SourceContext): Named<ServiceAccount> => ({
   apiVersion: 'v1',
   kind: 'ServiceAccount',
-  metadata: metadataOf(context),
+  metadata: { ...metadataOf(context), name: context.account },
 });
 
 export function sourceRole(context: SourceContext): Named<Role> {
@@ -105,8 +111,10 @@ export function sourceRole(context: SourceContext): Named<Role> {
   };
 }
 
-export const sourceRoleBinding = (context: SourceContext): Named<RoleBinding> =>
-  sameNameRoleBinding(metadataOf(context));
+export const sourceRoleBinding = (context: SourceContext): Named<RoleBinding> => ({
+  ...sameNameRoleBinding(metadataOf(context)),
+  subjects: [{ kind: 'ServiceAccount', name: context.account, namespace: context.source.metadata.namespace }],
+});
 
 export function sourceDeployment(context: SourceContext): Named<Deployment> {
   const { source, mysql } = context;
@@ -115,10 +123,12 @@ export function sourceDeployment(context: SourceContext): Named<Deployment> {
     kind: 'Deployment',
     metadata: metadataOf(context),
     spec: {
-      replicas: isAtRest(mysql) ? 0 : 1,
+      replicas: isAtRest(mysql) ? 0 : (source.spec.replicas ?? 1),
       revisionHistoryLimit: 1,
-      // Two pods at once would send each event twice.
-      strategy: { type: 'Recreate' },
+      // An old pod beside a new one would send events twice. But Recreate waits for ever for a lost pod.
+      strategy: context.hasLostPod
+        ? { type: 'RollingUpdate', rollingUpdate: { maxSurge: 0, maxUnavailable: '100%' } }
+        : { type: 'Recreate' },
       selector: { matchLabels: sourceSelector(source.metadata.name) },
       template: {
         metadata: {
@@ -127,7 +137,7 @@ export function sourceDeployment(context: SourceContext): Named<Deployment> {
             ...labelsOf(source),
             [LABEL.sourceOf]: mysql.metadata.name,
           },
-          annotations: NATIVE_SIDECARS,
+          annotations: { ...inheritedAnnotations(mysql), ...NATIVE_SIDECARS },
         },
         spec: podSpec(context),
       },
@@ -136,23 +146,36 @@ export function sourceDeployment(context: SourceContext): Named<Deployment> {
 }
 
 function podSpec(context: SourceContext): PodSpec {
-  const { source, mysql, settings } = context;
+  const { source, mysql, settings, account } = context;
   const { podDefaults = {} } = settings;
   const { name } = mysql.metadata;
-  const account = sourceObjectName(source.metadata.name);
   const nodeAffinity = (mysql.spec.podTemplate?.affinity as Affinity | undefined)?.nodeAffinity;
   const secret = (secretName: string, ...keys: string[]) => ({
     secretName,
     items: keys.map((key) => ({ key, path: key })),
     defaultMode: 0o440,
   });
+  const place = placement(mysql, podDefaults);
+  const apart = {
+    labelSelector: { matchLabels: sourceSelector(source.metadata.name) },
+    topologyKey: 'kubernetes.io/hostname',
+  };
+  const affinity: Affinity = {
+    ...(nodeAffinity && { nodeAffinity }),
+    ...((source.spec.replicas ?? 1) > 1 && {
+      podAntiAffinity: {
+        preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm: apart }],
+      },
+    }),
+  };
   return {
-    ...placement(mysql, podDefaults),
+    ...place,
+    tolerations: leavingLostNodes(place.tolerations),
     serviceAccountName: account,
     serviceAccount: account,
     enableServiceLinks: false,
     securityContext: podSecurity(mysql.spec, podDefaults),
-    ...(nodeAffinity && { affinity: { nodeAffinity } }),
+    ...(Object.keys(affinity).length > 0 && { affinity }),
     containers: [container(context)],
     // The pod gets only these keys, because the Secret of the certificate also has private keys.
     volumes: [
@@ -164,9 +187,19 @@ function podSpec(context: SourceContext): PodSpec {
         },
       },
       { name: 'credentials', secret: secret(connectionSecretName(name, SOURCE_USER), 'password') },
+      ...headerSecrets(context).map(({ name, secretName }) => ({
+        name,
+        secret: { secretName, defaultMode: 0o440 },
+      })),
     ],
   };
 }
+
+const headerSecrets = ({ sinks }: SourceContext): { name: string; secretName: string; mountPath: string }[] =>
+  (['sink', 'deadLetterSink'] as const).flatMap((which) => {
+    const [secretName, mountPath] = [sinks[which]?.headersFrom, HEADERS_FOLDERS[which]];
+    return secretName ? { name: mountPath.replace('/etc/', ''), secretName, mountPath } : [];
+  });
 
 /** Converts an ISO 8601 duration of the CRD, such as PT1M30S, into milliseconds. */
 function millisecondsOf(duration: string): number {
@@ -177,7 +210,7 @@ function millisecondsOf(duration: string): number {
 
 function sourceSettings({ source, mysql, sinks }: SourceContext): SourceSettings {
   const { tables, excludeTables = [], excludeColumns = [], includeColumns = [] } = source.spec;
-  const { ceOverrides, delivery = {} } = source.spec;
+  const { excludeOperations = [], startAt, backfill, replicas = 1, ceOverrides, delivery = {} } = source.spec;
   const { retry, backoffPolicy = 'exponential', backoffDelay = 'PT0.2S', timeout = 'PT30S' } = delivery;
   const skip = skipOf(source);
   return {
@@ -187,6 +220,14 @@ function sourceSettings({ source, mysql, sinks }: SourceContext): SourceSettings
     excludeTables,
     excludeColumns,
     includeColumns,
+    excludeOperations,
+    ...(startAt && { startAt }),
+    ...(backfill && {
+      backfill: { id: backfill.id, tables: backfill.tables ?? tables, isChosen: 'tables' in backfill },
+    }),
+    concurrency: delivery.concurrency ?? 1,
+    orderBy: delivery.orderBy ?? 'Row',
+    ...(replicas > 1 && { takesTurns: true }),
     extensions: ceOverrides?.extensions ?? {},
     ...sinks,
     ...(retry !== undefined && { retries: retry }),
@@ -233,6 +274,7 @@ function container(context: SourceContext): Container {
     volumeMounts: [
       { name: 'tls', mountPath: '/etc/mysql-tls', readOnly: true },
       { name: 'credentials', mountPath: '/etc/mysql-credentials', readOnly: true },
+      ...headerSecrets(context).map(({ name, mountPath }) => ({ name, mountPath, readOnly: true })),
     ],
   };
 }

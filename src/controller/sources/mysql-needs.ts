@@ -41,6 +41,30 @@ function userPatch(spec: MysqlSpec): object[] {
   ];
 }
 
+/** The most databases on which the advice grants SELECT one by one, because a user has at most ten grants. */
+const MAX_GRANTS = 5;
+
+/** Returns the sentences that say how to let the sources read these tables. The Mysql must be prepared. */
+export function selectAdvice(
+  { metadata: { namespace, name }, spec }: Mysql,
+  tables: readonly string[],
+): string {
+  const at = spec.users?.findIndex((user) => user.name === SOURCE_USER);
+  // A grant on one table would fail while that table does not exist, and a level cannot have every name.
+  const databases = [...new Set(tables.map((table) => table.replace(/\..*/s, '.*')))];
+  const canName = databases.length <= MAX_GRANTS && databases.every((level) => /^[\w$-]+\.\*$/.test(level));
+  const levels = canName ? databases : ['*.*'];
+  const patch = [
+    { op: 'test', path: `/spec/users/${at}/name`, value: SOURCE_USER },
+    ...levels.map((level) => ({
+      op: 'add',
+      path: `/spec/users/${at}/grants/-`,
+      value: { level, privileges: ['SELECT'] },
+    })),
+  ];
+  return `Grant SELECT to the user ${SOURCE_USER} in spec.users of the Mysql ${name}, or run: kubectl patch -n ${namespace} mysql ${name} --type json -p '${JSON.stringify(patch)}'`;
+}
+
 /** Returns why the Mysql cannot have a source, or undefined if it can. */
 export function obstacleIn(mysql: Mysql): Verdict | undefined {
   const { namespace, name } = mysql.metadata;

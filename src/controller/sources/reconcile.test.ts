@@ -3,8 +3,9 @@ import { test } from 'node:test';
 import { until, write } from '../../../test/support/protected.ts';
 import { aSource, PREPARED } from '../../../test/support/sources.ts';
 import { aConvergedStage, isWrite, type Stage, signal } from '../../../test/support/stage.ts';
+import { UUID } from '../../../test/support/undo-tables.ts';
 import { deleteObject } from '../../../test/support/user-actions.ts';
-import { ANNOTATION, API_VERSION, refKey } from '../../api/object-names-labels-and-ports.ts';
+import { ANNOTATION, API_VERSION, LABEL, refKey } from '../../api/object-names-labels-and-ports.ts';
 import type { JsonObject } from '../../dev/fakes/kubernetes/index.ts';
 import { formatGtidSet } from '../../mysql/gtid.ts';
 import { resync } from '../resync/resync.ts';
@@ -38,13 +39,14 @@ async function converge(stage: Stage): Promise<{ status: string; reason: string;
 }
 
 /** Writes the ConfigMap as the source's pod does, after it has read all of the primary's log. */
-function report(stage: Stage, reason = 'Streaming', pod = podOf(stage)?.metadata.name): void {
+function report(stage: Stage, reason = 'Streaming', backfill?: object): void {
   const { api } = stage.cluster;
   const done = formatGtidSet(stage.server(0).volume.executed);
   const data = {
     position: JSON.stringify({ mysqlUid: 'uid', timeline: 'timeline', done }),
     report: JSON.stringify({
-      pod,
+      pod: podOf(stage)?.metadata.name,
+      backfill,
       reason,
       message: 'As the pod says.',
       lagSeconds: 10,
@@ -108,7 +110,7 @@ test('a source is Ready only by the report of a pod that runs its present spec, 
   const { sinkUri, lagSeconds, warnings, ceAttributes } = statusOf(stage);
   assert.deepEqual(
     [sinkUri, lagSeconds, warnings, ceAttributes.length],
-    ['http://sink.test/', 10, ['A warning.'], 5],
+    ['http://sink.test/', 10, ['A warning.'], 6],
   );
   stage.requests.length = 0;
   await converge(stage);
@@ -187,6 +189,60 @@ test('a Mysql sleeps only after its source has read everything, and the source s
   stage.cluster.clients.connect({ namespace: 'default', name: 'db' }, 'app');
   await until(stage, () => stage.live('Mysql').status.sleep.phase === 'Waking');
   assert.deepEqual([(await converge(stage)).status, replicasOf(stage)], ['True', 1]);
+});
+
+test('a backfill keeps the Mysql awake until it is complete or needs the grant, for which its condition has the command', async () => {
+  await using stage = await streaming({ sleep: { afterIdle: '1m' } });
+  const { api } = stage.cluster;
+  const backfilled = async (reason: string, id = 'second') => {
+    report(stage, 'Streaming', { id, reason, message: 'As the pod says.' });
+    await converge(stage);
+    return statusOf(stage).conditions.find(({ type }: { type: string }) => type === 'Backfilled');
+  };
+  stage.cluster.applyAll([aSource({ backfill: { id: 'second' } })]);
+  await converge(stage);
+  assert.equal((await backfilled('Complete')).status, 'True');
+  assert.equal((await backfilled('Complete', 'first')).reason, 'Running');
+  stage.advance(60_000);
+  assert.equal((await stage.converged()).state, 'Healthy');
+  const patch = /-p '(.*)'$/.exec((await backfilled('NotPermitted')).message)?.[1] ?? assert.fail();
+  assert.equal((await stage.converged()).state, 'Asleep');
+  api.patch(api.kindOf(API_VERSION, 'Mysql'), 'default', 'db', 'json', JSON.parse(patch), USER);
+  assert.deepEqual(stage.live('Mysql').spec.users[0].grants.at(-1), {
+    level: 'app.*',
+    privileges: ['SELECT'],
+  });
+  stage.cluster.applyAll([aSource({ backfill: { id: 'third' } })]);
+  await converge(stage);
+  assert.match(
+    statusOf(stage).conditions.at(-1).message,
+    /third has not begun. It goes on only while the Mysql runs/,
+  );
+});
+
+test('a source gets the headers of a Secret only if that is marked for it', async () => {
+  await using stage = await streaming();
+  const secret = (labels: object) => ({
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata: { name: 'token', labels: { ...labels } },
+  });
+  stage.cluster.applyAll([
+    secret({}),
+    aSource({ sink: { uri: 'https://sink.test', headersFrom: { name: 'token' } } }),
+  ]);
+  assert.match(
+    (await converge(stage)).message,
+    /not marked for sinks.*kubectl label -n default secret token/,
+  );
+  assert.equal(replicasOf(stage), 0);
+  stage.cluster.applyAll([secret({ [LABEL.sinkHeaders]: 'true' })]);
+  await converge(stage);
+  const { volumes, containers } = live(stage, 'apps/v1', 'Deployment').spec.template.spec;
+  assert.deepEqual(
+    [volumes.at(-1).secret.secretName, containers[0].volumeMounts.at(-1).mountPath],
+    ['token', '/etc/sink-headers'],
+  );
 });
 
 test('a source that has stopped lets its Mysql sleep, and still shows why it has stopped', async () => {
@@ -280,8 +336,16 @@ test('the CRD of MysqlSource refuses a spec that cannot work, and says what to w
     [{ excludeColumns: ['orders.card'] }, /DATABASE.TABLE.COLUMN/],
     [{ sink: { uri: 'sink.test' } }, /begins with http/],
     [{ sink: { ref: { apiVersion: 'v1', kind: 'Service', name: 'a' }, uri: 'http://b' } }, /must be a path/],
+    [{ startAt: { oldest: true, time: '2026-12-17T04:00:00Z' } }, /exactly one/],
+    [{ startAt: { afterGtids: 'abc:1' } }, /afterGtids/],
+    [{ excludeTables: ['app.*'] }, /an excluded table is written/],
     [{ delivery: { timeout: '30s' } }, /ISO 8601/],
     [{ ceOverrides: { extensions: { type: 'mine' } } }, /standard attribute/],
   ] as const)
     assert.throws(() => stage.cluster.applyAll([aSource(spec)]), message);
+  stage.cluster.applyAll([aSource({ startAt: { afterGtids: `${UUID}:1-5:tag:7,\n${UUID}:9` } })]);
+  assert.throws(
+    () => stage.cluster.applyAll([aSource({ startAt: { oldest: true } })]),
+    /only for a new source/,
+  );
 });

@@ -16,6 +16,7 @@ import { type Cluster, identityOf, type Kind, type Kinds } from '../../kubernete
 import type { ReconcileResult } from '../../runtime/server/reconcile-result.ts';
 import { isAppliedFrom, isSubsetOf, withDigest } from '../desired/detect-object-drift.ts';
 import type { DesiredSettings } from '../desired/operator-settings-types.ts';
+import { backfillVerdict } from './backfill-verdict.ts';
 import {
   type SourceContext,
   sourceAccount,
@@ -25,6 +26,7 @@ import {
   sourceRoleBinding,
 } from './desired.ts';
 import { obstacleIn } from './mysql-needs.ts';
+import { accountOf, hasLostPod } from './pod-facts.ts';
 import { NoSink, resolveSinks, type Sinks } from './resolve-sink.ts';
 import { sourceStatus } from './status.ts';
 import { type SourceObjects, type Verdict, verdictOn } from './verdict.ts';
@@ -120,7 +122,7 @@ class SourceReconcile {
     },
     sinks: Sinks | NoSink,
   ): Promise<Verdict> {
-    const context = await this.#context(sinks);
+    const context = await this.#context(sinks, live);
     if ('reason' in context) {
       const { deployment } = live;
       if (deployment && this.#isOwn(deployment) && deployment.spec?.replicas !== 0) {
@@ -134,7 +136,7 @@ class SourceReconcile {
       return context;
     }
     const [account, role, binding] = await Promise.all([
-      this.#get('ServiceAccount'),
+      this.#get('ServiceAccount', context.account),
       this.#get('Role'),
       this.#get('RoleBinding'),
     ]);
@@ -143,13 +145,17 @@ class SourceReconcile {
     await this.#ensure('Role', sourceRole(context), role);
     await this.#ensure('RoleBinding', sourceRoleBinding(context), binding);
     const deployment = await this.#ensure('Deployment', sourceDeployment(context), live.deployment);
-    return verdictOn(context.mysql, { record, deployment, pods: live.pods });
+    const verdict = verdictOn(context.mysql, { record, deployment, pods: live.pods });
+    return { ...verdict, backfill: backfillVerdict(context.source, context.mysql, record) };
   }
 
   /** Returns what the source's objects are built from, or why it can have no pod. */
-  async #context(sinks: Sinks | NoSink): Promise<SourceContext | Verdict> {
+  async #context(
+    sinks: Sinks | NoSink,
+    { deployment, pods }: SourceObjects,
+  ): Promise<SourceContext | Verdict> {
     const [source, signal] = [this.#source, this.#signal];
-    const { cluster, settings, ownImage } = this.#ports;
+    const { cluster, clock, settings, ownImage } = this.#ports;
     const [{ namespace }, { name }] = [source.metadata, source.spec.mysql];
     const mysql = await cluster.get('Mysql', namespace, name, signal);
     if (!mysql || mysql.metadata.deletionTimestamp)
@@ -166,7 +172,8 @@ class SourceReconcile {
     const image = await ownImage?.(signal);
     if (!image)
       return { reason: 'Starting', message: 'The operator does not know its own image. Set OPERATOR_IMAGE.' };
-    return { source, mysql, sinks, image, settings };
+    const account = accountOf(source.metadata.name, deployment, pods);
+    return { source, mysql, sinks, image, settings, account, hasLostPod: hasLostPod(pods, clock()) };
   }
 
   /** The pod writes the ConfigMap every second, so it is applied only to adopt it, as after a restore. */
@@ -210,8 +217,10 @@ class SourceReconcile {
     return owner ? owner.uid === uid : object.metadata.labels?.[LABEL.source] === name;
   }
 
-  #get<K extends Kind>(kind: K): Promise<Live<Kinds[K]> | undefined> {
-    const { namespace, name } = this.#source.metadata;
-    return this.#ports.cluster.get(kind, namespace, sourceObjectName(name), this.#signal);
+  #get<K extends Kind>(
+    kind: K,
+    name = sourceObjectName(this.#source.metadata.name),
+  ): Promise<Live<Kinds[K]> | undefined> {
+    return this.#ports.cluster.get(kind, this.#source.metadata.namespace, name, this.#signal);
   }
 }

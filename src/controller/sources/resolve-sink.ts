@@ -1,4 +1,5 @@
 /** Finds the URL of a sink as Knative does (knative.dev/pkg, resolver/addressable_resolver.go). */
+import { LABEL } from '../../api/object-names-labels-and-ports.ts';
 import type { MysqlSource, MysqlSourceSpec, SinkAddress } from '../../api/source.ts';
 import { Permanent } from '../../errors.ts';
 import type { Cluster } from '../../kubernetes/client-interface.ts';
@@ -40,7 +41,7 @@ export async function resolveSinks({ metadata, spec }: MysqlSource, lookup: Sink
 
 async function resolve(
   field: string,
-  { ref, uri = '', CACerts }: MysqlSourceSpec['sink'],
+  { ref, uri = '', CACerts, headersFrom }: MysqlSourceSpec['sink'],
   namespace: string,
   lookup: SinkLookup,
 ): Promise<SinkAddress> {
@@ -51,7 +52,26 @@ async function resolve(
   // Everybody who may read the source would see the password in its status.
   if (url.username || url.password) throw new NoSink(`${field}.uri must not have a user name or a password.`);
   const authorities = CACerts || address?.CACerts;
-  return { url: url.href, ...(authorities && { authorities }) };
+  if (headersFrom) await assertOffered(`${field}.headersFrom`, namespace, headersFrom.name, lookup);
+  return {
+    url: url.href,
+    ...(authorities && { authorities }),
+    ...(headersFrom && { headersFrom: headersFrom.name }),
+  };
+}
+
+/** Without the label, whoever may create a source could have any Secret of the namespace sent to them. */
+async function assertOffered(
+  field: string,
+  namespace: string,
+  name: string,
+  { cluster, signal }: SinkLookup,
+): Promise<void> {
+  const secret = await cluster.getMetadata('Secret', namespace, name, signal);
+  if (secret?.labels?.[LABEL.sinkHeaders] !== 'true')
+    throw new NoSink(
+      `${field} names the Secret ${name}, which does not exist or is not marked for sinks. To mark it, run: kubectl label -n ${namespace} secret ${name} ${LABEL.sinkHeaders}=true`,
+    );
 }
 
 async function addressOf(

@@ -12,16 +12,17 @@ import {
 import { positionIn, reportIn } from '../../api/source-record.ts';
 import { timestamp } from '../../api/timestamp.ts';
 import { truncateText } from '../../util/truncate-text.ts';
+import { backfillVerdict } from './backfill-verdict.ts';
 import { NoSink, type Sinks } from './resolve-sink.ts';
 import type { Verdict } from './verdict.ts';
 
 /** The pod writes some of the texts, so they can have any length and number. */
 const MAX_TEXT_CHARS = 2_048;
-const MAX_WARNINGS = 5;
+const MAX_WARNINGS = 8;
 
 export function sourceStatus(
   source: MysqlSource,
-  { reason, message, lagSeconds }: Verdict,
+  { reason, message, lagSeconds, ...verdict }: Verdict,
   sinks: Sinks | NoSink,
   record: ConfigMap | undefined,
   now: Date,
@@ -47,6 +48,7 @@ export function sourceStatus(
     .map((one) => truncateText(one, MAX_TEXT_CHARS));
   const observedSkip = skipOf(source);
   const shown = reason === 'Streaming' ? [message, ...(warnings ?? [])].join(' ') : message;
+  const backfill = verdict.backfill ?? backfillVerdict(source, undefined, record);
   return {
     observedGeneration,
     ...(observedSkip && { observedSkip }),
@@ -64,6 +66,9 @@ export function sourceStatus(
       sinks instanceof NoSink
         ? condition('SinkProvided', false, 'SinkNotFound', sinks.message)
         : condition('SinkProvided', true, 'SinkFound', 'The sink has an address.'),
+      ...(backfill
+        ? [condition('Backfilled', backfill.reason === 'Complete', backfill.reason, backfill.message)]
+        : []),
     ],
   };
 }

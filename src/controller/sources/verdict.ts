@@ -6,13 +6,14 @@ import type { Mysql } from '../../api/mysql.ts';
 import { ANNOTATION } from '../../api/object-names-labels-and-ports.ts';
 import { isReady } from '../../api/pod-readiness.ts';
 import { isAtRest, type SourceReason } from '../../api/source.ts';
-import { positionIn, reportIn, stopIn } from '../../api/source-record.ts';
+import { type BackfillReport, positionIn, reportIn, stopIn } from '../../api/source-record.ts';
 import { whyNotReady } from '../facts/pod-trouble.ts';
 
 export interface Verdict {
   readonly reason: SourceReason;
   readonly message: string;
   readonly lagSeconds?: number;
+  readonly backfill?: BackfillReport | undefined;
 }
 
 export interface SourceObjects {
@@ -32,7 +33,8 @@ export function verdictOn(mysql: Mysql, { record, deployment, pods }: SourceObje
     (pod) => !pod.metadata.deletionTimestamp && settingsOf(pod) === settingsOf(deployment?.spec?.template),
   );
   const writer = current.find(({ metadata }) => metadata.name === report?.pod);
-  const trouble = current.flatMap((pod) => whyNotReady(pod) ?? [])[0];
+  // The trouble of a pod that only stands by does not keep events from the sink.
+  const trouble = (writer ? [writer] : current).flatMap((pod) => whyNotReady(pod) ?? [])[0];
   const own = writer && !trouble && (report?.reason !== 'Streaming' || isReady(writer)) ? report : undefined;
   const awaitsMysql = !own || own.reason === 'Connecting' || own.reason === 'Starting';
   if (awaitsMysql && !trouble && mysql.status?.sleep?.phase && positionIn(record))
@@ -47,13 +49,14 @@ export function verdictOn(mysql: Mysql, { record, deployment, pods }: SourceObje
   };
 }
 
-function verdictAtRest({ metadata, spec }: Mysql, record: ConfigMap | undefined): Verdict {
-  const { namespace, name } = metadata;
-  const stop = stopIn(reportIn(record));
-  const wake =
-    spec.size === 0
-      ? 'give it members again'
-      : `connect to it, or run: kubectl annotate -n ${namespace} mysql ${name} ${ANNOTATION.wake}=now`;
+/** Returns a clause that says how to start a Mysql that sleeps or hibernates. */
+export const wakeAdvice = ({ metadata: { namespace, name }, spec }: Mysql): string =>
+  spec.size === 0
+    ? 'give it members again'
+    : `connect to it, or run: kubectl annotate -n ${namespace} mysql ${name} ${ANNOTATION.wake}=now`;
+
+function verdictAtRest(mysql: Mysql, record: ConfigMap | undefined): Verdict {
+  const [stop, wake] = [stopIn(reportIn(record)), wakeAdvice(mysql)];
   if (stop)
     return { reason: stop.reason, message: `The source goes on only while the Mysql runs. ${stop.message}` };
   if (record?.data?.position !== undefined && !positionIn(record))

@@ -30,6 +30,8 @@ export interface DdlEntry {
 export interface Obstacle {
   readonly is: 'obstacle';
   readonly why: string;
+  /** The table to which a statement writes, as `DATABASE.TABLE`, if that is known and is not selected. */
+  readonly otherTable?: string;
 }
 
 /** DDL that gives tables or columns other names, whether they are selected or not. */
@@ -60,7 +62,7 @@ export function entriesOfStatement(
   if (changes[0]?.verb?.startsWith('ROLLBACK')) return [{ is: 'rollback' }];
   // Through a view, trigger or function, such a write can change any table.
   if (changes.some(({ kind, verb }) => (kind !== 'ddl' && kind !== 'other') || verb === 'SELECT'))
-    return [{ is: 'obstacle', why: 'it was logged as a statement, and not as rows' }];
+    return [obstacleOfWrite(changes[0], selection)];
   const ddl = changes.filter(({ kind }) => kind === 'ddl');
   if (ddl.some(({ verb, database }) => /^\w+ (TABLE|DATABASE|INDEX)$/.test(verb ?? '') && !database))
     return [{ is: 'obstacle', why: 'it has DDL whose tables cannot be read from its text' }];
@@ -71,6 +73,13 @@ export function entriesOfStatement(
   const { bytes, collation, database: defaultDatabase } = withActualCharset(statement);
   const text = isWhole ? decodeName(bytes.toString('latin1'), collation) : undefined;
   return first.concat(Array.from(targets.values(), (one) => ({ is: 'ddl', ...one, text, defaultDatabase })));
+}
+
+function obstacleOfWrite({ database, table }: Partial<Change> = {}, selection: Selection): Obstacle {
+  if (!database || !table) return { is: 'obstacle', why: 'it was logged as a statement, and not as rows' };
+  const name = `${database}.${table}`;
+  const why = `its write to ${name} was logged as a statement, and not as rows`;
+  return { is: 'obstacle', why, ...(!selection.has(database, table) && { otherTable: name }) };
 }
 
 type DdlTarget = Pick<DdlEntry, 'verb' | 'database' | 'table'>;

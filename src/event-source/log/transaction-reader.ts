@@ -33,14 +33,31 @@ const MAX_MAP_BYTES = 4 * 2 ** 20;
 const ROWS_HEADER_BYTES = HEADER + 8;
 const MAX_MAPS = 1_000;
 
-const EVENT = { xid: 16, viewChange: 37, xaPrepare: 38 } as const;
+const EVENT = {
+  ...{ intVariable: 5, appendBlock: 9, deleteFile: 11, random: 13, userVariable: 14, xid: 16, beginLoad: 17 },
+  ...{ rowsQuery: 29, ignorable: 28, transactionContext: 36, viewChange: 37, xaPrepare: 38 },
+} as const;
+/** The flag of an event's header that lets a reader pass over the event if it does not know its type. */
+const IGNORABLE = { at: 17, bit: 0x80 } as const;
 const BOUNDARY_TYPES: ReadonlySet<number> = new Set(Object.values(BOUNDARY_EVENTS));
-/**
- * The events that change nothing by themselves: a statement's variables (5, 13, 14), the file of a LOAD DATA
- * (9, 11, 17), ignorable events and Rows_query (28, 29), and those of Group Replication (36, 37).
- */
-const WITHOUT_CHANGE: ReadonlySet<number> = new Set([EVENT.xid, 5, 13, 14, 9, 11, 17, 28, 29, 36, 37]);
+/** The events that change nothing by themselves, which are all of `EVENT` but the end of an XA transaction. */
+const WITHOUT_CHANGE: ReadonlySet<number> = new Set(
+  Object.values(EVENT).filter((type) => type !== EVENT.xaPrepare),
+);
+/** The events that can change something, apart from row events. */
+const WITH_CHANGE: ReadonlySet<number> = new Set([
+  ...Object.values(STATEMENT_EVENTS),
+  EVENT.xaPrepare,
+  TABLE_MAP_EVENT,
+]);
 const BEGIN = Buffer.from('BEGIN');
+
+function isIgnorable(head: Buffer): boolean {
+  const type = head.readUInt8(TYPE_AT);
+  return (
+    (head.readUInt16LE(IGNORABLE.at) & IGNORABLE.bit) > 0 && !(type in ROW_KINDS || WITH_CHANGE.has(type))
+  );
+}
 
 export type LogEntry =
   | Entry
@@ -75,6 +92,7 @@ export class TransactionReader implements WholeEventReader, Disposable {
   bytesToKeep(head: Buffer, length: number): number {
     const type = head.readUInt8(TYPE_AT);
     if (BOUNDARY_TYPES.has(type)) return isTransaction(head) ? MAX_STATEMENT_BYTES : 0;
+    if (isIgnorable(head)) return 0;
     if (this.#remaining <= 0) throw damaged('an event is not part of a transaction with a GTID');
     if (type === TABLE_MAP_EVENT) return this.#isSelected(head) ? MAX_MAP_BYTES : 0;
     if (!(type in ROW_KINDS)) return WITHOUT_CHANGE.has(type) ? 0 : MAX_STATEMENT_BYTES;
@@ -111,7 +129,8 @@ export class TransactionReader implements WholeEventReader, Disposable {
       BOUNDARY_TYPES.has(type) &&
       type !== BOUNDARY_EVENTS.transaction &&
       type !== BOUNDARY_EVENTS.taggedTransaction;
-    if (isOutside) return;
+    // Only an ignorable event gets here without a transaction.
+    if (isOutside || (this.#remaining === 0 && !BOUNDARY_TYPES.has(type))) return;
     this.#remaining -= bytes;
     if (this.#remaining < 0) throw damaged('a transaction is longer than its GTID event says');
     this.#isViewChange ||= type === EVENT.viewChange;

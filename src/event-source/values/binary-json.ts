@@ -17,8 +17,7 @@ const SCALARS: Readonly<Record<number, readonly [size: number, read: (bytes: Buf
   8: [4, (bytes) => bytes.readUInt32LE()],
   9: [8, (bytes) => bytes.readBigInt64LE()],
   10: [8, (bytes) => bytes.readBigUInt64LE()],
-  // A DOUBLE without a fraction is printed as `1.0`, because MySQL would parse `1` as a JSON integer.
-  11: [8, (bytes) => doubleText(bytes.readDoubleLE()).replace(/^-?\d+$/, '$&.0')],
+  11: [8, (bytes) => printedDouble(bytes.readDoubleLE())],
 };
 
 /** The column types that JSON stores as opaque values, but prints in their own way. */
@@ -92,6 +91,21 @@ class Document {
   }
 }
 
+/** MySQL prints a DOUBLE without an exponent if that needs at most this many digits before or zeros after the point. */
+const MAX_PLAIN_DIGITS = 15;
+
+/** Returns a DOUBLE as MySQL prints it in JSON. Source: `my_gcvt` in strings/dtoa.cc. */
+function printedDouble(value: number): string {
+  const sign = doubleText(value).startsWith('-') ? '-' : '';
+  const [mantissa = '', exponent] = Math.abs(value).toExponential().split('e');
+  const [digits, point] = [mantissa.replace('.', ''), Number(exponent) + 1];
+  if (point <= -MAX_PLAIN_DIGITS || (point > MAX_PLAIN_DIGITS && digits.length <= point))
+    return `${sign}${mantissa}e${point - 1}`;
+  if (point <= 0) return `${sign}0.${'0'.repeat(-point)}${digits}`;
+  // A whole number gets a fraction, because MySQL would parse `1` as a JSON integer.
+  return `${sign}${digits.slice(0, point).padEnd(point, '0')}.${digits.slice(point) || '0'}`;
+}
+
 function scalarText(type: number, bytes: Buffer): string {
   const value = SCALARS[type]?.[1](bytes);
   if (value === undefined) throw damaged();
@@ -101,8 +115,14 @@ function scalarText(type: number, bytes: Buffer): string {
 /** Matches a UTF-16 surrogate in UTF-8, which MySQL stores for an escape without its partner. */
 const SURROGATE = /(\xed[\xa0-\xbf][\x80-\xbf])/;
 
-function quoted(bytes: Buffer): string {
-  if (isUtf8(bytes)) return JSON.stringify(bytes.toString());
+const quoted = (bytes: Buffer): string => JSON.stringify(textIn(bytes));
+
+/** Returns the same text as `jsonText`, from the text that a SELECT returns for that value. */
+export const printedJsonText = (bytes: Buffer): string =>
+  textIn(bytes).replace(/\p{Surrogate}|\n/gu, (character) => JSON.stringify(character).slice(1, -1));
+
+function textIn(bytes: Buffer): string {
+  if (isUtf8(bytes)) return bytes.toString();
   const pieces = bytes
     .toString('latin1')
     .split(SURROGATE)
@@ -113,7 +133,7 @@ function quoted(bytes: Buffer): string {
       if (!isUtf8(own)) throw new Error('a JSON value has text that is not UTF-8');
       return own.toString();
     });
-  return JSON.stringify(pieces.join(''));
+  return pieces.join('');
 }
 
 function opaqueText(type: number, bytes: Buffer): string {
@@ -121,5 +141,5 @@ function opaqueText(type: number, bytes: Buffer): string {
   const kind = TIMES[type];
   return kind
     ? `"${packedTimeText(bytes.readBigInt64LE(), kind)}"`
-    : `"base64:type${type}:${bytes.toString('base64')}"`;
+    : `"base64:type${type}:${bytes.toString('base64').replace(/.{76}(?=.)/g, '$&\\n')}"`;
 }

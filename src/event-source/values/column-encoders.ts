@@ -39,7 +39,7 @@ export function encoderOf(column: DescribedColumn, charsets: Charsets): Encoder 
     case TYPE.double:
       return (value) => doubleText(value.readDoubleLE());
     case TYPE.bit:
-      return (value) => (value.length > MAX_NUMBER_BYTES ? `"${bitsIn(value)}"` : `${bitsIn(value)}`);
+      return bitsJson;
     case TYPE.year:
       return ([year = 0]) => `${year && year + 1900}`;
     case TYPE.date:
@@ -53,8 +53,7 @@ export function encoderOf(column: DescribedColumn, charsets: Charsets): Encoder 
     case TYPE.json:
       return (value) => JSON.stringify(jsonText(value.subarray(first)));
     case TYPE.geometry:
-      return (value) =>
-        `{"srid":${value.readUInt32LE(first)},"wkb":${base64Json(value.subarray(first + SRID_BYTES))}}`;
+      return (value) => geometryJson(value.subarray(first));
     case TYPE.vector:
       return (value) => vectorJson(value.subarray(first));
     default:
@@ -64,7 +63,13 @@ export function encoderOf(column: DescribedColumn, charsets: Charsets): Encoder 
 
 const bitsIn = (bigEndian: Uint8Array): bigint => BigInt(`0x0${Buffer.from(bigEndian).toString('hex')}`);
 
-const vectorJson = (floats: Buffer): string =>
+export const bitsJson = (value: Buffer): string =>
+  value.length > MAX_NUMBER_BYTES ? `"${bitsIn(value)}"` : `${bitsIn(value)}`;
+
+export const geometryJson = (value: Buffer): string =>
+  `{"srid":${value.readUInt32LE()},"wkb":${base64Json(value.subarray(SRID_BYTES))}}`;
+
+export const vectorJson = (floats: Buffer): string =>
   `[${Array.from({ length: floats.length / 4 }, (_, at) => floatText(floats.readFloatLE(4 * at)))}]`;
 
 function stringEncoder({ type, metadata, collation, labels }: DescribedColumn, charsets: Charsets): Encoder {

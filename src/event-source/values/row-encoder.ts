@@ -1,14 +1,46 @@
 /** Turns the rows of one table into the fields `before`, `after` and `key` of an event. */
-import type { RowChange, RowImage, TableMap } from '../../mysql/binlog/row-images.ts';
+import type { RowImage, TableMap } from '../../mysql/binlog/row-images.ts';
 import { type Encoder, encoderOf } from './column-encoders.ts';
 import { describeTable, TYPE } from './table-metadata.ts';
 import type { Charsets, Json } from './text.ts';
 
+/** A row's values as JSON text, by column. One is undefined if it is hidden, or if the log lacks it. */
+export type Values = readonly (string | undefined)[];
+
+export interface LayoutColumn {
+  readonly name: string;
+  /** Returns the column's encoder. It throws for an unknown type, so it is called only if that is needed. */
+  readonly encoder: () => Encoder;
+  /** True if two values with different bytes can be equal, as `a` and `A` are in most collations. */
+  readonly isCollated: boolean;
+  readonly isJson: boolean;
+}
+
+export interface Layout {
+  readonly columns: readonly LayoutColumn[];
+  /** The places of the primary key's columns. */
+  readonly key: readonly number[];
+}
+
 interface SentColumn {
   readonly place: number;
   /** The column's name as a JSON key, with its colon. */
-  readonly key: string;
-  readonly encode: Encoder;
+  readonly label: string;
+}
+
+/** Throws if the table map lacks the names of the columns. */
+export function layoutInLog(map: TableMap, charsets: Charsets): Layout {
+  const { columns, key } = describeTable(map);
+  return {
+    key,
+    columns: columns.map((column) => ({
+      name: column.name,
+      encoder: () => encoderOf(column, charsets),
+      isCollated:
+        column.type !== TYPE.enum && (charsets.names.get(column.collation ?? 0) ?? 'binary') !== 'binary',
+      isJson: column.type === TYPE.json,
+    })),
+  };
 }
 
 export class RowEncoder {
@@ -16,51 +48,95 @@ export class RowEncoder {
   readonly names: readonly string[];
   /** The places of the JSON columns that are sent. */
   readonly jsonPlaces: readonly number[];
-  readonly #columns: readonly SentColumn[];
+  /** True if the events have a `key`. A part of one would make a function take different rows for one. */
+  readonly sendsKey: boolean;
+  readonly hasCollatedKey: boolean;
+  /** The encoders of the columns that are sent or are part of the key. */
+  readonly #encoders: readonly (Encoder | undefined)[];
+  readonly #sent: readonly SentColumn[];
   readonly #key: readonly SentColumn[];
 
-  /** Throws if a column that is to be sent cannot be decoded. */
-  constructor(map: TableMap, isExcluded: (column: string) => boolean, charsets: Charsets) {
-    const { columns, key } = describeTable(map);
+  /** Throws if a column that is needed cannot be decoded. */
+  constructor({ columns, key }: Layout, isExcluded: (column: string) => boolean) {
+    const all = columns.map(({ name }, place) => ({ place, label: `${JSON.stringify(name)}:` }));
+    const isSent = columns.map((column) => !isExcluded(column.name));
     this.names = columns.map(({ name }) => name);
-    this.#columns = columns.flatMap((column, place) =>
-      isExcluded(column.name)
-        ? []
-        : { place, key: `${JSON.stringify(column.name)}:`, encode: encoderOf(column, charsets) },
-    );
-    const sentKey = key.flatMap((place) => this.#columns.find((column) => column.place === place) ?? []);
-    // A part of a key would make a function take different rows for the same one.
-    this.#key = sentKey.length === key.length ? sentKey : [];
-    this.jsonPlaces = this.#columns.flatMap(({ place }) => (columns[place]?.type === TYPE.json ? place : []));
+    this.#encoders = columns.map((one, at) => (isSent[at] || key.includes(at) ? one.encoder() : undefined));
+    this.#sent = all.filter(({ place }) => isSent[place]);
+    this.#key = key.flatMap((place) => all[place] ?? []);
+    this.sendsKey = key.length > 0 && key.every((place) => isSent[place]);
+    this.hasCollatedKey = key.some((place) => columns[place]?.isCollated);
+    this.jsonPlaces = this.#sent.flatMap(({ place }) => (columns[place]?.isJson ? place : []));
   }
 
-  /** Returns the fields as JSON text, without braces. */
-  async fieldsOf({ before, after }: RowChange): Promise<string> {
-    // A minimal image has the key only in `before`, unless the update changes it.
-    const newest =
-      after && before
-        ? after.map((value, at) => (value === undefined ? before[at] : value))
-        : (after ?? before);
-    const isPartial = [before, after].some(
-      (image) => image && this.#columns.some(({ place }) => image[place] === undefined),
-    );
-    return [
-      `"before":${await objectOf(this.#columns, before)}`,
-      `"after":${await objectOf(this.#columns, after)}`,
-      `"key":${await objectOf(this.#key, this.#key.length > 0 ? newest : undefined)}`,
-      ...(isPartial ? ['"partial":true'] : []),
-    ].join();
+  needs(place: number): boolean {
+    return this.#encoders[place] !== undefined;
+  }
+
+  /** Returns a promise only if the server has to convert a value. */
+  decode(image: RowImage): Values | Promise<Values> {
+    let isPending = false;
+    const values = this.#encoders.map((encode, place): Json | undefined => {
+      const value = image[place];
+      if (!encode || value === undefined) return undefined;
+      const json = value === null ? 'null' : encode(value);
+      // A later column may throw, and nobody would then wait for this conversion.
+      if (typeof json !== 'string') void json.catch(() => undefined);
+      isPending ||= typeof json !== 'string';
+      return json;
+    });
+    return isPending ? Promise.all(values) : (values as Values);
+  }
+
+  /** True if the row has all columns that are sent. */
+  isWhole(values: Values): boolean {
+    return this.#sent.every(({ place }) => values[place] !== undefined);
+  }
+
+  /**
+   * Returns a row's key as a JSON object, even if it is hidden, or undefined if the table has none. A minimal
+   * image has the key only in the row `before`, unless the update changes it.
+   */
+  keyOf(values: Values, before?: Values): string | undefined {
+    let fields = '';
+    for (const { place, label } of this.#key) {
+      const value = values[place] ?? before?.[place];
+      if (value !== undefined) fields += `${fields && ','}${label}${value}`;
+    }
+    return this.#key.length > 0 ? `{${fields}}` : undefined;
+  }
+
+  /** Returns the fields as JSON text, without braces. `key` is the result of `keyOf` for the newest row. */
+  fieldsOf(before: Values | undefined, after: Values | undefined, key: string | undefined): string {
+    const isPartial = (before && !this.isWhole(before)) || (after && !this.isWhole(after));
+    return `"before":${this.#objectOf(before)},"after":${this.#objectOf(after)},"key":${this.sendsKey ? key : null}${isPartial ? ',"partial":true' : ''}`;
+  }
+
+  #objectOf(values: Values | undefined): string {
+    if (!values) return 'null';
+    let fields = '';
+    for (const { place, label } of this.#sent)
+      if (values[place] !== undefined) fields += `${fields && ','}${label}${values[place]}`;
+    return `{${fields}}`;
   }
 }
 
-async function objectOf(columns: readonly SentColumn[], image: RowImage | undefined): Promise<string> {
-  if (!image) return 'null';
-  let fields = '';
-  for (const { place, key, encode } of columns) {
-    const value = image[place];
-    if (value === undefined) continue;
-    const json: Json = value === null ? 'null' : encode(value);
-    fields += `${fields && ','}${key}${typeof json === 'string' ? json : await json}`;
-  }
-  return `{${fields}}`;
+/** A change of one row, or a row that a backfill has read. */
+export interface DecodedRow {
+  readonly encoder: RowEncoder;
+  readonly before: Values | undefined;
+  readonly after: Values | undefined;
+  /** The results of `keyOf` for the newest row, and for the row before an update that has changed its key. */
+  readonly key: string | undefined;
+  readonly formerKey: string | undefined;
+}
+
+export function decodedRow(
+  encoder: RowEncoder,
+  before: Values | undefined,
+  after: Values | undefined,
+): DecodedRow {
+  const key = encoder.keyOf(after ?? before ?? [], before);
+  const old = before && after ? encoder.keyOf(before) : key;
+  return { encoder, before, after, key, formerKey: old === key ? undefined : old };
 }

@@ -46,6 +46,9 @@ const UNICODE: Readonly<Record<string, (bytes: Buffer) => string | undefined>> =
 /** The only other character set that gives some bytes below 128 another meaning than ASCII. */
 const NOT_ASCII = 'swe7';
 
+/** The only other character set that has every character of Unicode, and so U+FFFD itself. */
+const ALL_OF_UNICODE = 'gb18030';
+
 const questionMarksIn = (text: string): number => text.split('?').length;
 
 /** Returns the function that encodes a column's text. Text that Unicode cannot hold keeps its bytes. */
@@ -62,7 +65,7 @@ export function textEncoder(charset: string, charsets: Charsets): (bytes: Buffer
       const isExact =
         text !== undefined &&
         questionMarksIn(text) === questionMarksIn(bytes.toString('latin1')) &&
-        !text.includes('\ufffd');
+        (charset === ALL_OF_UNICODE || !text.includes('\ufffd'));
       return json(isExact ? text : undefined, bytes);
     });
   };

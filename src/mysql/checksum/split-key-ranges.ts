@@ -126,7 +126,8 @@ function literalOf(column: Column, value: string): string {
     : `x'${value}'`;
 }
 
-function rangeOf(names: readonly string[], after: Bound | undefined, upTo: Bound | undefined): Range {
+/** `names` are the key's quoted columns. */
+export function rangeOf(names: readonly string[], after: Bound | undefined, upTo: Bound | undefined): Range {
   const terms = [after && beyond(names, after, '>', '>'), upTo && beyond(names, upTo, '<', '<=')];
   return { after, upTo, condition: terms.filter(Boolean).join(' AND ') || WHOLE.condition };
 }

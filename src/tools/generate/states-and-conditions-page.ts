@@ -1,6 +1,6 @@
 /** Generates the reference page on states, conditions and Event reasons. */
 import { CONDITIONS, DATABASE_REASONS, EVENTS, STATES } from '../../api/reasons.ts';
-import { SOURCE_REASONS } from '../../api/source.ts';
+import { BACKFILL_REASONS, SOURCE_REASONS } from '../../api/source.ts';
 import { WAITS } from '../../api/state-wait-descriptions.ts';
 import { capital, table } from './markdown-table.ts';
 
@@ -73,5 +73,9 @@ export const statesAndConditionsPage = (): string =>
     'These are the reasons of the Ready condition of a [MysqlSource](../user/sources.md). Its status is `False` unless the table says otherwise.',
     '',
     ...table(['Reason', 'Meaning'], sentences(SOURCE_REASONS)),
+    '',
+    'With `spec.backfill`, a source also has the condition Backfilled.',
+    '',
+    ...table(['Reason', 'Meaning'], sentences(BACKFILL_REASONS)),
     '',
   ].join('\n');

@@ -1,6 +1,8 @@
 /** Plants a marker in excluded columns, changes the schema in many ways, and looks for it in every request. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
+import { formatGtidSet } from '../../../src/mysql/gtid.ts';
+import { executedOn } from '../support/content.ts';
 import { noMysqld, without } from '../support/installation.ts';
 import { sourceOnNewDatabase } from '../support/source/own-database.ts';
 import { prepareForSources } from '../support/source/rig.ts';
@@ -55,12 +57,21 @@ describe('a source with an excluded column', { skip: noMysqld || without('source
     assert.deepEqual(await source.rows(), ['c 1', 'c 2']);
   });
 
-  test('sends no row of the working table with which an undo brings a dropped table back', async () => {
+  test('sends no row of the working table with which an undo brings a dropped table back, and its warning has the backfill for them', async () => {
     await using source = await aSource();
     await using job = await scene.undo([await scene.mistake(`DROP TABLE ${source.name}.c`)]);
     await job.confirm();
     await source.write(1);
     assert.deepEqual(await source.rows(), ['c 1']);
+    const { warnings } = await source.reports('Streaming', (report) =>
+      /came by a rename/.test(`${report.warnings}`),
+    );
+    const { backfill } = JSON.parse(/-p '(.*)'$/.exec(warnings.at(-1) ?? '')?.[1] ?? assert.fail()).spec;
+    await source.sql(`GRANT SELECT ON ${source.name}.* TO event_source`);
+    await source.restart({ backfill: { ...backfill, isChosen: true } });
+    await source.backfillReports('Complete');
+    assert.deepEqual(await source.rows(), ['c 1', 'c 0', 'c 1']);
+    await source.reports('Streaming', (report) => report.warnings.length === 0);
   });
 
   test('sends it under neither name when it is renamed while the sink is down, and the user then corrects the entry', async () => {
@@ -92,6 +103,24 @@ describe('a source with an excluded column', { skip: noMysqld || without('source
     await source.skip('ColumnRenamed');
     assert.deepEqual(await source.rows(), ['d 1', 'open 2']);
     assert.equal(source.receiver.accepted.at(-1)?.data.after.secret, 'harmless');
+  });
+
+  test('stops at its earlier name if it starts in the past, and at its new name in a backfill', async () => {
+    await using source = await aSource();
+    await source.stop();
+    const afterGtids = formatGtidSet(await executedOn(scene.primary));
+    await source.write(1);
+    await source.sql('ALTER TABLE c RENAME COLUMN secret TO second');
+    source.createRecord();
+    await source.restart({ startAt: { afterGtids }, ...source.excluding('c.second') });
+    await source.reports('ColumnRenamed', ({ message }) => message.includes('.c.secret may'));
+    await source.stream(source.excluding('c.secret', 'c.second'));
+    await source.sql('ALTER TABLE c RENAME COLUMN second TO third');
+    await source.backfill('rows');
+    await source.reports('ColumnRenamed', ({ message }) => message.includes('.c.third may'));
+    await source.stream(source.excluding('c.third'));
+    await source.backfillReports('Complete');
+    assert.deepEqual(await source.rows(), ['c 1', 'c 0', 'c 1']);
   });
 
   test('sends only the allowed columns, and uncovers a column only in the changes after that edit', async () => {

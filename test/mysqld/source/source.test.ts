@@ -35,7 +35,7 @@ describe('a source', { skip: noMysqld || without('sources', '8.0.20') }, () => {
     return source;
   }
 
-  test('sends every value of every type and character set exactly, and its decoder survives damaged input', async () => {
+  test('sends every value of every type and character set exactly, a backfill sends the same text, and its decoder survives damaged input', async () => {
     await using source = await aSource();
     const charsets = await primary.sql(
       "SELECT CHARACTER_SET_NAME AS name FROM information_schema.CHARACTER_SETS WHERE CHARACTER_SET_NAME <> 'binary'",
@@ -69,6 +69,26 @@ describe('a source', { skip: noMysqld || without('sources', '8.0.20') }, () => {
     } finally {
       db.destroy();
     }
+    // The rows are copied, so that each has an insert event with all its present values.
+    const tables = (await source.sql('SHOW TABLES')).map((row) => `${Object.values(row)}`);
+    const { requests } = source.receiver;
+    requests.length = 0;
+    await source.sql(
+      "SET sql_mode = 'ALLOW_INVALID_DATES'",
+      ...tables.flatMap((table) => [
+        `CREATE TABLE copy_${table} LIKE ${table}`,
+        `INSERT INTO copy_${table} SELECT * FROM ${table}`,
+        `DROP TABLE ${table}`,
+      ]),
+    );
+    await source.caughtUp();
+    await source.backfill('all', { concurrency: 8 });
+    await source.backfillReports('Complete');
+    const rowsOf = (op: string) =>
+      requests.flatMap((request) => new RegExp(`"after":(.*),"op":"${op}"`, 's').exec(request)?.[1] ?? []);
+    const [inserted, read] = [new Set(rowsOf('c')), new Set(rowsOf('r'))];
+    assert.ok(inserted.size > 100);
+    assert.deepEqual([...read.difference(inserted)].slice(0, 2), [...inserted.difference(read)].slice(0, 2));
     await fuzzDecoder(primary, start, source.settings, new Random(SEED));
   });
 
@@ -122,6 +142,25 @@ describe('a source', { skip: noMysqld || without('sources', '8.0.20') }, () => {
         [gtid, table, '1'],
       ],
     );
+  });
+
+  test('spells the numbers and the binary values in JSON as MySQL prints them, and sends U+FFFD in gb18030 as text', async () => {
+    await using source = await aSource(
+      'CREATE TABLE docs (id INT PRIMARY KEY, doc JSON, text TEXT CHARSET gb18030)',
+    );
+    const numbers = [0, 1, 14, 15, 16, 17, 22, 300, -7, -14, -15, -16, -300].flatMap((exponent) =>
+      ['1', '-1.5', '1.2345678901234567', '-1.2345678901234567'].map((digits) => `${digits}e${exponent}`),
+    );
+    await source.sql(
+      `INSERT INTO docs VALUES (1, JSON_ARRAY(${numbers}, -0e0, UNHEX(REPEAT('ab', 57)), UNHEX(REPEAT('ab', 150))), '\ufffd')`,
+    );
+    await source.caughtUp();
+    const [{ doc } = {}] = await source.sql('SELECT CAST(doc AS CHAR) AS doc FROM docs');
+    assert.deepEqual(source.receiver.accepted[0]?.data.after, {
+      id: 1,
+      doc: String(doc).replaceAll('\n', '\\n'),
+      text: '\ufffd',
+    });
   });
 
   test('sends no row that was rolled back, also to a savepoint or beside a non-transactional table', async () => {
@@ -218,7 +257,7 @@ describe('a source', { skip: noMysqld || without('sources', '8.0.20') }, () => {
     assert.equal(stopIn(await source.reports('Streaming')), undefined);
   });
 
-  test('warns of events that went to the dead-letter sink, and sends no key of which a column is excluded', async () => {
+  test('warns of events that went to the dead-letter sink also after a restart, and sends no key of which a column is excluded', async () => {
     await using source = await aSource('CREATE TABLE pairs (a INT, b INT, PRIMARY KEY (a, b))');
     await using deadLetters = await Receiver.start();
     source.receiver.answer = () => 400;
@@ -228,6 +267,8 @@ describe('a source', { skip: noMysqld || without('sources', '8.0.20') }, () => {
     });
     await source.sql('INSERT INTO pairs VALUES (1, 2)');
     await source.reports('Streaming', ({ warnings }) => /dead-letter sink.*answers 400/.test(`${warnings}`));
+    await source.restart();
+    await source.reports('Streaming', ({ warnings }) => /dead-letter sink.*stays until/.test(`${warnings}`));
     assert.deepEqual(
       deadLetters.accepted.map(({ data }) => [data.after, data.key]),
       [[{ a: 1 }, null]],

@@ -62,6 +62,12 @@ export const SAMPLE: readonly string[] = [
   'undo-moves-only-new',
   'undo-keeps-routine',
   'undo-cuts-kept-tables',
+  'undo-whole-rows',
+  'source-working-tables',
+  'source-renamed-column',
+  'source-former-exclusions',
+  'source-row-order',
+  'source-watermark',
   // These mutants affect followers.
   'follower-group-name',
   'follower-promoted-volumes',

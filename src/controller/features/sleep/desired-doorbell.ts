@@ -3,7 +3,7 @@
  * while the Mysql wakes, and the Service through which the doorbell reaches the primary.
  */
 import type { Deployment } from 'kubernetes-types/apps/v1.d.ts';
-import type { Affinity, PodSpec, Service, Toleration } from 'kubernetes-types/core/v1.d.ts';
+import type { Affinity, PodSpec, Service } from 'kubernetes-types/core/v1.d.ts';
 import type { Live, Named } from '../../../api/kubernetes-object.ts';
 import type { Mysql } from '../../../api/mysql.ts';
 import {
@@ -17,8 +17,9 @@ import {
   selectorLabels,
 } from '../../../api/object-names-labels-and-ports.ts';
 import type { SleepRecord } from '../../../api/sleep-state-annotation.ts';
-import { inheritedAnnotations, listOf } from '../../desired/job-affinity-and-metadata.ts';
+import { inheritedAnnotations } from '../../desired/job-affinity-and-metadata.ts';
 import { quotaLimits } from '../../desired/limits-for-resource-quota.ts';
+import { leavingLostNodes } from '../../desired/lost-node-tolerations.ts';
 import type { DesiredSettings } from '../../desired/operator-settings-types.ts';
 import { ownedByDeployment, ownedMetadata } from '../../desired/owner-references.ts';
 import { podSecurity, restricted } from '../../desired/pod-security.ts';
@@ -28,17 +29,6 @@ export const hasDoorbell = ({ spec }: Mysql): boolean => spec.sleep !== undefine
 
 /** Node.js flags that save memory at the cost of speed. The doorbell only relays bytes and is mostly idle. */
 const NODE_FLAGS = ['--jitless', '--max-semi-space-size=1', '--max-old-space-size=48', '--v8-pool-size=1'];
-
-/**
- * Tolerations that evict the doorbell from a lost node after ten seconds. No client can wake the Mysql while
- * the doorbell is down, and no volume ties it to its node.
- */
-const LOST_NODE: readonly Toleration[] = ['not-ready', 'unreachable'].map((taint) => ({
-  key: `node.kubernetes.io/${taint}`,
-  operator: 'Exists',
-  effect: 'NoExecute',
-  tolerationSeconds: 10,
-}));
 
 export function doorbell(mysql: Mysql, image: string, settings: DesiredSettings): Named<Deployment> {
   const { name } = mysql.metadata;
@@ -78,10 +68,8 @@ function pod(mysql: Mysql, image: string, { notifyUrl, podDefaults = {} }: Desir
     securityContext: podSecurity(spec, podDefaults),
     ...place,
     ...(nodeAffinity && { affinity: { nodeAffinity } }),
-    tolerations: [
-      ...listOf(tolerations).filter(({ key }) => !LOST_NODE.some((ours) => ours.key === key)),
-      ...LOST_NODE,
-    ],
+    // No client can wake the Mysql while the doorbell is down.
+    tolerations: leavingLostNodes(tolerations),
     containers: [
       {
         name: 'doorbell',

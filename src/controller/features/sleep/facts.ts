@@ -5,7 +5,7 @@ import { ANNOTATION, doorbellName } from '../../../api/object-names-labels-and-p
 import { isReady } from '../../../api/pod-readiness.ts';
 import { containerStatusesOf } from '../../../api/pod-termination-times.ts';
 import type { State } from '../../../api/reasons.ts';
-import { isWorkingReason, readyConditionOf } from '../../../api/source.ts';
+import { isBackfilling, isWorkingReason, readyConditionOf } from '../../../api/source.ts';
 import { TRAITS } from '../../../api/state-traits.ts';
 import { durationOf, millisOf, timestamp } from '../../../api/timestamp.ts';
 import { readValue } from '../../../mysql/agent-protocol/agent-published-values.ts';
@@ -116,14 +116,16 @@ export function keptAwakeBy(facts: Facts): readonly string[] {
 }
 
 /**
- * Returns the names of the sources that have yet to read some of the primary's transactions. One that needs
- * the user's help is left out, because waiting would not help.
+ * Returns the names of the sources that have yet to send some of the primary's transactions, or the rows of a
+ * backfill. One that needs the user's help is left out, because waiting would not help.
  */
 const sourcesBehind = ({ observed, primary }: Facts): readonly string[] =>
   (observed.sources ?? [])
     .filter(({ source, done }) => {
       const isWorking = isWorkingReason(readyConditionOf(source)?.reason ?? 'Starting');
-      return isWorking && primary && !contains(parseGtidSet(done), primary.transactions);
+      return (
+        isWorking && primary && (isBackfilling(source) || !contains(parseGtidSet(done), primary.transactions))
+      );
     })
     .map(({ source }) => source.metadata.name)
     .slice(0, MAX_NAMED);

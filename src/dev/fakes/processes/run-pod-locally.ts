@@ -59,6 +59,8 @@ const MOUNT_VARIABLES: Readonly<Record<string, string>> = {
   '/etc/mysql-pod': 'POD_INFO',
   '/etc/mysql-init-sql': 'INIT_SQL',
   '/etc/mysql-follow': 'FOLLOW_SECRET',
+  '/etc/sink-headers': 'SINK_HEADERS',
+  '/etc/dead-letter-headers': 'DEAD_LETTER_HEADERS',
   '/etc/backup-keys': 'BACKUP_KEYS',
   '/var/lib/mysql': 'VOLUME',
   '/var/run/mysqld': 'RUN',

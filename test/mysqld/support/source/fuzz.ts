@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { crc32 } from 'node:zlib';
 import type { SourceSettings } from '../../../../src/api/source.ts';
 import { EventBuilder } from '../../../../src/event-source/build-events.ts';
+import { RowDecoder, rowsOf } from '../../../../src/event-source/decode-rows.ts';
 import { committedChanges } from '../../../../src/event-source/log/committed-changes.ts';
 import { HiddenColumns } from '../../../../src/event-source/log/hidden-columns.ts';
 import { Selection } from '../../../../src/event-source/log/selection.ts';
@@ -10,6 +11,7 @@ import {
   BOUNDARY_EVENTS,
   isTransaction,
   LENGTH_AT,
+  TYPE_AT,
   typeOf,
 } from '../../../../src/mysql/binlog/event-format.ts';
 import { streamBinlogEvents } from '../../../../src/mysql/binlog/stream-events-from-member.ts';
@@ -19,6 +21,7 @@ import { ACCESS } from '../group.ts';
 import type { Pod } from '../pod.ts';
 
 const ROUNDS = Number(process.env.FUZZ_ROUNDS ?? 1_500);
+const ORIGIN = { subject: 'app.t', time: '', json: '{}' };
 const MAX_TRANSACTION_BYTES = 16_384;
 /** No event of such a transaction comes near this size, however it is damaged. */
 const MAX_OUTPUT_CHARS = 64 * 2 ** 20;
@@ -47,7 +50,8 @@ async function decode(stream: Buffer, settings: SourceSettings): Promise<string[
   const names = new Map(
     Array.from({ length: 400 }, (_, id) => [id, ['utf8mb4', 'binary', 'utf16', 'latin1'][id % 4] ?? '']),
   );
-  const builder = new EventBuilder(settings, {
+  const builder = new EventBuilder(settings);
+  const decoder = new RowDecoder({
     names,
     convert: async (bytes) => bytes.toString('latin1'),
   });
@@ -61,8 +65,11 @@ async function decode(stream: Buffer, settings: SourceSettings): Promise<string[
   for await (const step of committedChanges(chunks, selection)) {
     if (step.is === 'obstacle') throw new Error(step.why);
     hasEnded ||= step.is === 'end';
-    for (const { fields } of step.is === 'rows' || step.is === 'ddl' ? builder.eventsOf(step, rules) : []) {
-      const text = `{${await fields()}}`;
+    const events = step.is === 'ddl' ? [builder.ofDdl('id', ORIGIN, step)] : [];
+    if (step.is === 'rows')
+      for (const row of rowsOf(step))
+        events.push(builder.ofRow('id', 'update', ORIGIN, await decoder.decode(step, row, rules)));
+    for (const { body: text } of events) {
       chars += text.length;
       assert.ok(chars < MAX_OUTPUT_CHARS, 'the decoder has no end');
       assert.doesNotThrow(() => JSON.parse(text), text);
@@ -91,6 +98,17 @@ export async function fuzzDecoder(
     else if (!Object.values<number | undefined>(BOUNDARY_EVENTS).includes(typeOf(event)))
       transactions.at(-1)?.push(event);
   const small = transactions.filter((own) => Buffer.concat(own).length < MAX_TRANSACTION_BYTES);
+  // An event of an unknown type is passed over if it has the flag for that, and is damage otherwise.
+  const unknown = (flags: number) => {
+    const event = Buffer.alloc(30);
+    event.writeUInt8(200, TYPE_AT);
+    event.writeUInt32LE(event.length, LENGTH_AT);
+    event.writeUInt16LE(flags, 17);
+    event.writeUInt32LE(crc32(event.subarray(0, -4)), event.length - 4);
+    return decode(Buffer.concat([format, event, ...(small[0] ?? [])]), settings);
+  };
+  await unknown(0x80);
+  await assert.rejects(unknown(0), /damaged/);
   const outcomes = { refused: 0, decoded: 0 };
   for (let round = 0; round < ROUNDS; round += 1) {
     const own = random.pick(small).map((event) => Buffer.from(event));

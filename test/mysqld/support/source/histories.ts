@@ -10,6 +10,7 @@ export const TYPED_JSON: ColumnType = {
   edges: [
     `'{"__proto__": {"a": 1}, "n": [32767, -32768, 32768, 65536, -2147483649, 4294967296]}'`,
     "JSON_ARRAY(DATE'2021-02-03', TIME'-838:59:59', TIME'-00:00:00.5', TIMESTAMP'2021-02-03 04:05:06.000007', x'00ff')",
+    "JSON_ARRAY(1e15, 1e-7, UNHEX(REPEAT('ab', 70)), CONVERT(x'01087f225c2f' USING utf8mb4))",
     'JSON_ARRAY(-1.50, 0.0, CAST(7 AS UNSIGNED), CAST(70000 AS UNSIGNED))',
     "JSON_OBJECT('long', REPEAT('é', 40000), 'in', JSON_ARRAY(1, 70000, CAST(70000 AS UNSIGNED), true, REPEAT('x', 70000)))",
     `'${'['.repeat(99)}${']'.repeat(99)}'`,

@@ -25,7 +25,14 @@ import { ACCESS } from '../group.ts';
 import type { Pod } from '../pod.ts';
 
 export const SOURCE_PASSWORD = 'the source’s own';
-const TIMING = { reconnectMs: 100, patienceMs: 500, checkMs: 1_000, backlogMs: 60_000, saveMs: 100 };
+const TIMING = {
+  reconnectMs: 100,
+  patienceMs: 500,
+  checkMs: 1_000,
+  backlogMs: 60_000,
+  saveMs: 100,
+  leaseMs: 3_000,
+};
 
 /** Does by SQL what the documented edit of the Mysql does. */
 export async function prepareForSources(primary: Pod, ...others: readonly Pod[]): Promise<void> {
@@ -44,6 +51,9 @@ export const sourceSettings = (sink: string, tables: readonly string[]): SourceS
   excludeTables: [],
   excludeColumns: [],
   includeColumns: [],
+  excludeOperations: [],
+  concurrency: 1,
+  orderBy: 'Row',
   extensions: {},
   sink: { url: sink },
   backoff: { policy: 'linear', delayMs: 20 },
@@ -75,6 +85,8 @@ export class SourceRig implements AsyncDisposable {
   timing = TIMING;
   /** While this is true, the pods' new logins to the primary fail. */
   isMysqlDown = false;
+  /** The pods that cannot reach the API server. */
+  readonly cutOff = new Set<string>();
   readonly #servers: Servers;
   readonly #running = new Set<{ end(isKill: boolean): Promise<unknown> }>();
   #pods = 0;
@@ -134,10 +146,12 @@ export class SourceRig implements AsyncDisposable {
     const ending = new AbortController();
     const plain = sender({ server: new URL(this.served.api.url), options: async () => ({}) });
     let isKilled = false;
-    const api: Send = (...request) => (isKilled ? Promise.reject(new Error('killed')) : plain(...request));
+    const pod = `pod-${++this.#pods}`;
+    const api: Send = (...request) =>
+      isKilled || this.cutOff.has(pod) ? Promise.reject(new Error('cut off')) : plain(...request);
     const settings = {
       ...this.settings,
-      pod: `pod-${++this.#pods}`,
+      pod,
       // The embedded API answers the notifications with 404.
       notifyUrl: this.served.api.url,
       statusHost: '127.0.0.1',
@@ -178,6 +192,22 @@ export class SourceRig implements AsyncDisposable {
     });
   }
 
+  /** Grants SELECT, and restarts the pod with a backfill of all its tables. */
+  async backfill(id: string, changes: Partial<SourceSettings> = {}): Promise<void> {
+    const { tables } = this.settings;
+    await this.stop();
+    await this.#servers.primary.sql(...tables.map((table) => `GRANT SELECT ON ${table} TO ${SOURCE_USER}`));
+    await this.restart({ ...changes, backfill: { id, tables, isChosen: false } });
+  }
+
+  /** Waits until the report has this reason for the present backfill, and returns its message. */
+  backfillReports(reason: string): Promise<string> {
+    return this.#until(`the backfill is ${reason}`, () => {
+      const { backfill } = reportIn(this.record) ?? {};
+      return backfill?.id === this.settings.backfill?.id && backfill?.reason === reason && backfill.message;
+    });
+  }
+
   /**
    * Waits for a stop, and restarts the pod with the id in the command that it has printed. Returns the
    * message.
@@ -203,7 +233,7 @@ export class SourceRig implements AsyncDisposable {
     seconds = 90,
   ): Promise<Value> {
     return eventually(what, seconds, async () => check()).catch((error: unknown) =>
-      assert.fail(`${error}\n${this.log.join('\n')}`),
+      assert.fail(`${error}\n${this.log.join('\n')}\n${this.record?.data?.report}`),
     );
   }
 

@@ -2,6 +2,9 @@
 import type { Guard } from './guard.ts';
 
 const killers = ['test/mysqld/source/source.test.ts'];
+const ofBackfills = ['test/mysqld/source/source-backfill.test.ts'];
+const ofQueue = ['src/event-source/delivery/queue.test.ts'];
+const ofHidden = ['src/event-source/log/hidden-columns.test.ts'];
 const withoutServer = ['src/controller/sources/reconcile.test.ts'];
 
 export const sources: readonly Guard[] = [
@@ -17,9 +20,9 @@ export const sources: readonly Guard[] = [
   {
     name: 'source-one-skip',
     against: 'an annotation that allowed one skip lets a source drop every refused event',
-    file: 'src/event-source/send-transactions.ts',
-    find: 'if (id === skip)',
-    replace: 'if (skip)',
+    file: 'src/event-source/outbox.ts',
+    find: 'if (settings.skip === id ||',
+    replace: 'if (settings.skip ||',
     killers,
     testPattern: 'that the sink refuses',
   },
@@ -73,5 +76,96 @@ export const sources: readonly Guard[] = [
     find: 'if (live && !this.#isOwn(live))',
     replace: 'if (false)',
     killers: withoutServer,
+  },
+  {
+    name: 'source-working-tables',
+    against: 'a wildcard sends the copy that an undo or a schema change makes, with its excluded columns',
+    file: 'src/event-source/log/selection.ts',
+    find: '!isWorkingTable(table)',
+    replace: 'true',
+    killers: ofHidden,
+  },
+  {
+    name: 'source-renamed-column',
+    against: 'a source sends an excluded column under its new name',
+    file: 'src/event-source/log/hidden-columns.ts',
+    find: 'hides(renamed, column) &&',
+    replace: 'false &&',
+    killers: ofHidden,
+  },
+  {
+    name: 'source-former-exclusions',
+    against: 'an edit of the exclusions uncovers the changes from before it',
+    file: 'src/event-source/log/hidden-columns.ts',
+    find: 'mayUncover(last, exclusions) ?',
+    replace: 'false ?',
+    killers: ofHidden,
+  },
+  {
+    name: 'source-row-order',
+    against: 'two events of one row are on their way at once',
+    file: 'src/event-source/delivery/queue.ts',
+    find: 'entry.waitFor(lane.byKey.get(key));',
+    replace: 'void key;',
+    killers: ofQueue,
+  },
+  {
+    name: 'source-watermark',
+    against: 'the saved position passes an event that has no answer',
+    file: 'src/event-source/delivery/queue.ts',
+    find: 'this.#head && !this.#head.delivery;',
+    replace: 'this.#head;',
+    killers: ofQueue,
+  },
+  {
+    name: 'source-secret-in-status',
+    against: "the value of a header from a Secret appears in a source's status",
+    file: 'src/event-source/delivery/explain-response.ts',
+    find: "rest.replaceAll(form, '***')",
+    replace: 'rest',
+    killers: ['src/event-source/sink.test.ts'],
+  },
+  {
+    name: 'source-any-secret',
+    against: 'whoever may create a source has any Secret of the namespace sent to them',
+    file: 'src/controller/sources/resolve-sink.ts',
+    find: "secret?.labels?.[LABEL.sinkHeaders] !== 'true'",
+    replace: '!secret',
+    killers: withoutServer,
+  },
+  {
+    name: 'source-backfill-awake',
+    against: 'a Mysql falls asleep in the middle of a backfill',
+    file: 'src/controller/features/sleep/facts.ts',
+    find: 'isBackfilling(source) ||',
+    replace: '',
+    killers: withoutServer,
+  },
+  {
+    name: 'source-stale-read',
+    against: "a backfill sends a row's old values after a change of it",
+    file: 'src/event-source/backfill/backfill.ts',
+    find: 'held?.apply(row);',
+    replace: 'void row;',
+    killers: ofBackfills,
+    testPattern: 'holds a range back',
+  },
+  {
+    name: 'source-moved-row',
+    against: 'a backfill misses a row whose key has moved behind its cursor',
+    file: 'src/event-source/backfill/backfill.ts',
+    find: 'if (isMissed) this.repeat(table);',
+    replace: '',
+    killers: ofBackfills,
+    testPattern: 'moves behind its cursor',
+  },
+  {
+    name: 'source-lease',
+    against: 'a pod goes on sending after another one has taken its lease',
+    file: 'src/event-source/run.ts',
+    find: '...(lease ? [lease.signal] : [])',
+    replace: '',
+    killers: ofBackfills,
+    testPattern: 'one active pod',
   },
 ];

@@ -1,0 +1,52 @@
+/** Words the progress of a backfill, and the command that starts one, for a source's status. */
+import type { MysqlRef } from '../../api/object-names-labels-and-ports.ts';
+import type { BackfillPosition, BackfillReport } from '../../api/source-record.ts';
+import { serverError } from '../../mysql/sql/classify-errors.ts';
+import { messageOf } from '../../util/error-message.ts';
+
+/** The errors of a SELECT on a table or a column for which the user lacks the privilege. */
+const DENIED = [1142, 1143];
+
+/** Returns the command that sends the rows of these tables, or of all that the source selects. */
+export function backfillCommand(
+  { namespace, name }: MysqlRef,
+  id: string,
+  tables?: readonly string[],
+): string {
+  const patch = JSON.stringify({ spec: { backfill: { id, tables: tables ?? null } } }).replaceAll(
+    "'",
+    '\\u0027',
+  );
+  return `kubectl patch -n ${namespace} mysqlsource ${name} --type merge -p '${patch}'`;
+}
+
+const counted = (rows: number): string =>
+  `${String(rows).replace(/\B(?=(\d{3})+$)/g, ',')} ${rows === 1 ? 'row' : 'rows'}`;
+
+/** `trouble` is the error for which the backfill waits, if there is one. */
+export function backfillReport(
+  id: string,
+  saved: BackfillPosition | undefined,
+  trouble: unknown,
+): BackfillReport {
+  const { rows = 0, table, isDone, problems = [] } = saved?.id === id ? saved : {};
+  const sent = `The backfill ${id} has sent ${counted(rows)}`;
+  if (isDone)
+    return problems.length > 0
+      ? { id, reason: 'Incomplete', message: `${sent}, but ${problems.join('; ')}.` }
+      : { id, reason: 'Complete', message: `${sent}.` };
+  if (DENIED.includes(serverError(trouble) ?? 0))
+    return {
+      id,
+      reason: 'NotPermitted',
+      message: `The backfill ${id} may not read ${table?.name ?? 'its tables'}.`,
+    };
+  const share = table?.estimate
+    ? `, at about ${Math.min(99, Math.floor((100 * table.rows) / table.estimate))} %`
+    : '';
+  const place = table
+    ? ` It is in ${table.name}, which is table ${table.number} of ${table.of}${share}.`
+    : '';
+  const waiting = trouble ? ` It keeps trying after this error: ${messageOf(trouble)}` : '';
+  return { id, reason: 'Running', message: `${sent} so far.${place}${waiting}` };
+}

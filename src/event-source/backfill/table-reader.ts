@@ -1,0 +1,143 @@
+/** Reads the rows of tables for a backfill. It takes no row lock, and writes nothing. */
+import { setTimeout as pause } from 'node:timers/promises';
+import { CopySession } from '../../mysql/copy/raw-bytes-session.ts';
+import { formatGtidSet, type GtidSet, intersection, isEmpty, parseGtidSet } from '../../mysql/gtid.ts';
+import {
+  describeTable,
+  listTables,
+  quoteTable,
+  type Table,
+  type TableName,
+} from '../../mysql/sql/catalog.ts';
+import type { Target } from '../../mysql/sql/connect.ts';
+import { quoteText } from '../../mysql/sql/quote.ts';
+import type { Session } from '../../mysql/sql/session.ts';
+import { logIn, QUERY_TIMEOUT_MS } from '../server.ts';
+import type { RowEncoder, Values } from '../values/row-encoder.ts';
+import { selectionOf } from '../values/selected-values.ts';
+
+/** The most bytes that one SELECT may return. The largest row that a source sends fits. */
+export const MAX_RANGE_BYTES = 9 * 2 ** 20;
+/** The longest wait for a metadata lock, or for transactions that are committing. Changes wait meanwhile. */
+const WAIT_SECONDS = 1;
+const NULL = 0xfb;
+/** The sizes of a value's length by its first byte, if that is not the length itself. */
+const LENGTH_BYTES: Readonly<Record<number, number>> = { 252: 2, 253: 3, 254: 8 };
+
+export interface KeyedTable extends Table {
+  /** The columns of the key that the log names: the primary key, or a unique one that MySQL takes for it. */
+  readonly primaryKey: readonly string[];
+}
+
+export class TableReader {
+  readonly session: Session;
+
+  private constructor(session: Session) {
+    this.session = session;
+  }
+
+  /** Throws unless the target is the server `uuid`, because the rows must match the log that is being read. */
+  static async open(target: Target, uuid: string, signal: AbortSignal): Promise<TableReader> {
+    const session = await logIn(target, signal);
+    const [[own] = []] = await session.query('SELECT @@server_uuid');
+    if (own === uuid) {
+      await session.query(
+        `SET lock_wait_timeout = ${WAIT_SECONDS}, max_execution_time = ${QUERY_TIMEOUT_MS}, character_set_results = binary`,
+      );
+      return new TableReader(session);
+    }
+    session.close();
+    throw new Error('the primary has changed');
+  }
+
+  async list(databases: Iterable<string>): Promise<TableName[]> {
+    const found: TableName[] = [];
+    for (const schema of databases) found.push(...(await listTables(this.session, { schema })));
+    return found;
+  }
+
+  /** Returns undefined if the table does not exist. */
+  async describe(name: TableName): Promise<KeyedTable | undefined> {
+    const table = await describeTable(this.session, name);
+    if (!table) return undefined;
+    const isThis = `TABLE_SCHEMA = ${quoteText(name.schema)} AND TABLE_NAME = ${quoteText(name.name)}`;
+    const marked = await this.session.query(
+      `SELECT 1 FROM information_schema.COLUMNS WHERE ${isThis} AND COLUMN_KEY = 'PRI'`,
+    );
+    // That key is listed first.
+    const parts = await this.session.rows(`SHOW KEYS FROM ${quoteTable(name)}`);
+    return { ...table, primaryKey: parts.slice(0, marked.length).map((part) => part.Column_name ?? '') };
+  }
+
+  /** Waits until a SELECT sees these transactions. MySQL sends a transaction's log before it commits it. */
+  async waitFor(transactions: GtidSet): Promise<void> {
+    const [[isLate] = []] = await this.session.query(
+      `SELECT WAIT_FOR_EXECUTED_GTID_SET(${quoteText(formatGtidSet(transactions))}, ${WAIT_SECONDS})`,
+    );
+    if (isLate !== '0') throw new Error('the primary has not committed all transactions of its log yet');
+  }
+
+  /** Returns undefined if the rows take over MAX_RANGE_BYTES. The session is closed then. */
+  async select(
+    table: Table,
+    condition: string,
+    encoder: RowEncoder,
+  ): Promise<{ rows: Values[]; bytes: number } | undefined> {
+    const list = table.columns.map((column, place) => (encoder.needs(place) ? selectionOf(column) : 'NULL'));
+    const chunks: Buffer[] = [];
+    let bytes = 0;
+    const write = (data: Buffer, start: number, end: number): void => {
+      bytes += end - start;
+      if (bytes > MAX_RANGE_BYTES) this.session.close();
+      else chunks.push(data.subarray(start, end));
+    };
+    const query = `SELECT ${list} FROM ${quoteTable(table)} WHERE ${condition}`;
+    await new CopySession(this.session, 'source').stream(query, { write }).catch((error: unknown) => {
+      if (bytes <= MAX_RANGE_BYTES) throw error;
+    });
+    if (bytes > MAX_RANGE_BYTES) return undefined;
+    const rows: Values[] = [];
+    for (const image of imagesIn(Buffer.concat(chunks), list.length)) {
+      const values = encoder.decode(image);
+      rows.push(values instanceof Promise ? await values : values);
+    }
+    return { rows, bytes };
+  }
+
+  /**
+   * Returns a GTID set with every transaction that an earlier SELECT may have seen, or undefined if that is
+   * not known yet. gtid_executed alone would not do: InnoDB shows a commit before MySQL moves its GTID there
+   * from gtid_owned. `committing` has the result of `owned` right after that SELECT.
+   */
+  async executedAfter(committing: GtidSet): Promise<GtidSet | undefined> {
+    for (
+      let waitMs = 1;
+      !isEmpty(committing) && !isEmpty(intersection(committing, await this.owned()));
+      waitMs *= 2
+    ) {
+      if (waitMs > 100) return undefined;
+      await pause(waitMs);
+    }
+    return parseGtidSet((await this.session.value('SELECT @@global.gtid_executed')) ?? '');
+  }
+
+  /** Returns the GTIDs of the transactions that are running. Most get theirs only when they commit. */
+  async owned(): Promise<GtidSet> {
+    return parseGtidSet((await this.session.value('SELECT @@global.gtid_owned'))?.replace(/#\d+/g, '') ?? '');
+  }
+}
+
+/** Splits the row data of a text result set into rows of `width` values, each of which begins with its length. */
+function* imagesIn(data: Buffer, width: number): Generator<(Buffer | null)[]> {
+  for (let at = 0; at < data.length; ) {
+    const image: (Buffer | null)[] = [];
+    while (image.length < width) {
+      const first = data.readUInt8(at);
+      const size = LENGTH_BYTES[first] ?? 0;
+      const start = at + 1 + size;
+      at = first === NULL ? start : start + (size > 0 ? data.readUIntLE(at + 1, Math.min(size, 6)) : first);
+      image.push(first === NULL ? null : data.subarray(start, at));
+    }
+    yield image;
+  }
+}

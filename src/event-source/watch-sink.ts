@@ -1,0 +1,71 @@
+/** Delivers events, and keeps the source's state and counters in step with how the sink answers. */
+import type { OutgoingEvent } from './build-events.ts';
+import type { Failure } from './endpoint.ts';
+import type { Health } from './health.ts';
+import type { Progress } from './progress.ts';
+import type { PodSettings } from './settings-from-env.ts';
+import { type Attempts, Sink } from './sink.ts';
+import { failingId, skipCommand } from './stop.ts';
+
+export interface WatchOptions {
+  readonly settings: PodSettings;
+  readonly health: Health;
+  readonly progress: Progress;
+  /** How long an event fails before that is reported. */
+  readonly patienceMs: number;
+  /** Called at each retry from then on. */
+  readonly onLastingFailure: () => void;
+}
+
+export class WatchedSink {
+  readonly #options: WatchOptions;
+  readonly #sink: Sink;
+  /**
+   * The events that have failed for long, by their ids. An event keeps its message until the HTTP status
+   * changes, because the sink's text may differ each time, and each new message causes a reconcile.
+   */
+  readonly #failing = new Map<string, { readonly status: number | undefined; readonly message: string }>();
+
+  constructor(options: WatchOptions) {
+    this.#options = options;
+    this.#sink = new Sink(options.settings, {
+      onRetry: (event, failure, failingMs) => this.#onRetry(event, failure, failingMs),
+      onDeadLetter: (why) => options.health.onDeadLetter(why),
+    });
+  }
+
+  /** Resolves with the reason if the event was refused for good. */
+  async deliver(event: OutgoingEvent, attempts: Attempts): Promise<string | undefined> {
+    const { progress } = this.#options;
+    let why: string | undefined;
+    try {
+      why = await this.#sink.deliver(event, attempts);
+    } finally {
+      if (this.#failing.size > 0 && this.#failing.delete(event.id)) progress.sinkTrouble = this.#trouble;
+    }
+    if (why === undefined) progress.onDelivered();
+    return why;
+  }
+
+  /** The message of the event that has failed for longest. */
+  get #trouble(): string | undefined {
+    return this.#failing.values().next().value?.message;
+  }
+
+  #onRetry(event: OutgoingEvent, { why, status }: Failure, failingMs: number): void {
+    const { settings, health, progress, patienceMs, onLastingFailure } = this.#options;
+    health.counts.retries += 1;
+    if (failingMs < patienceMs) return;
+    const known = this.#failing.get(event.id);
+    if (!known || known.status !== status) {
+      const givingUp = settings.deadLetterSink ? 'to pass it to the dead-letter sink' : 'to leave it out';
+      const message =
+        `The source keeps trying, because ${why}. The event is ${event.id}, with ${Buffer.byteLength(event.body)} bytes. ` +
+        `If the sink cannot take this one event, as with a limit on its size, then to try once more and ${givingUp}, run: ${skipCommand(settings, failingId(event))}`;
+      this.#failing.set(event.id, { status, message });
+    }
+    progress.sinkTrouble = this.#trouble;
+    progress.report();
+    onLastingFailure();
+  }
+}
