@@ -5,7 +5,10 @@
 import { isMissing } from '../../mysql/accounts/tenant-owners-table.ts';
 import { type Column, quoteTable, type TableName } from '../../mysql/sql/catalog.ts';
 import type { Rows } from '../../mysql/sql/queryable.ts';
+import { quoteName } from '../../mysql/sql/quote.ts';
 import {
+  all,
+  any,
   copiesOf,
   hasInexactJson,
   listOf,
@@ -52,14 +55,23 @@ export async function* conditionsFor(
       CREATE TEMPORARY TABLE wanted (${ROW} BIGINT PRIMARY KEY)
       SELECT ROW_NUMBER() OVER () AS ${ROW}, chosen.* FROM (${select}) AS chosen`,
   );
-  const list = listOf('', named(names));
   for (let first = 1; first <= count; first += batchRows) {
     const rows = await db.queryBytes(
       `SELECT ${columns.map((column) => textOfValue('', column))} FROM wanted WHERE ${ROW} BETWEEN ${first} AND ${first + batchRows - 1}`,
     );
-    const tuples = rows.filter((row) => !row.includes(null)).map((row) => tupleOf(columns, row));
-    if (tuples.length > 0) yield `(${list}) IN (${tuples})`;
+    const whole = rows.filter((row) => !row.includes(null));
+    if (whole.length > 0) yield isAmong(names, columns, whole);
   }
+}
+
+/** Returns the condition that the columns `names` have the values of one of these rows. */
+function isAmong(names: readonly string[], columns: readonly Column[], rows: Rows): string {
+  // An ENUM or a SET is written as its number, but IN compares it as text if it is one of several columns.
+  if (columns.length === 1 || !columns.some(({ type }) => type === 'enum' || type === 'set'))
+    return `(${listOf('', named(names))}) IN (${rows.map((row) => tupleOf(columns, row))})`;
+  const isRow = (row: Rows[number]): string =>
+    all(columns.map((column, at) => `${quoteName(names[at] ?? '')} = ${literalOf(column, row[at])}`));
+  return any(rows.map(isRow));
 }
 
 export class LiveRows implements AsyncDisposable {

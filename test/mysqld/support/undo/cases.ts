@@ -170,6 +170,24 @@ export const CASES: readonly Case[] = [
     checks: [['SELECT COUNT(*) FROM c', '0']],
   },
   {
+    title: 'finds rows and their children by a key of several columns that has an ENUM or a SET',
+    given: [
+      "CREATE TABLE p (id INT, e ENUM('a', 'b'), s SET('x', 'y') NOT NULL DEFAULT 'x,y', n INT, PRIMARY KEY (id, e, s), UNIQUE (id, e))",
+      "CREATE TABLE c (id INT PRIMARY KEY, p INT, e ENUM('a', 'b'), FOREIGN KEY (p, e) REFERENCES p (id, e))",
+      "INSERT INTO p (id, e, n) VALUES (1, 'a', 1), (2, 'b', 2), (3, 'a', 3), (4, 'b', 4)",
+    ],
+    history: [
+      mistake(
+        'UPDATE p SET n = 0',
+        'DELETE FROM p WHERE id > 2',
+        "INSERT INTO p (id, e) VALUES (5, 'a'), (6, 'b'), (7, 'b')",
+      ),
+      good("INSERT INTO c VALUES (1, 5, 'a'), (2, 6, 'b')"),
+    ],
+    conflicts: ['p 5,a,x,y hasChildren', 'p 6,b,x,y hasChildren'],
+    checks: [['SELECT id, n FROM p ORDER BY id', '1,1 | 2,2 | 3,3 | 4,4 | 5, | 6,']],
+  },
+  {
     title: 'makes no orphan when the parent of a deleted row is gone by now',
     given: SHOP,
     history: [mistake('DELETE FROM orders'), good('DELETE FROM users WHERE id = 1')],
