@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { aSession, ORDERS, ORDERS_USER, USERS, UUID } from '../../test/support/undo-tables.ts';
+import { aSession, assertSql, ORDERS, ORDERS_USER, USERS, UUID } from '../../test/support/undo-tables.ts';
 import { EMPTY, parseGtidSet } from '../mysql/gtid.ts';
 import { OwnGtids } from './base/own-gtids.ts';
 import { NeedsRestore } from './base/session.ts';
 import { assertSameOwners } from './find-targets.ts';
-import type { Journal } from './merge/changes.ts';
-import { dueParts, estimateBytes, matchDivision } from './progress.ts';
+import { sizeOfChange } from './merge/change-size.ts';
+import { dueParts, matchDivision } from './progress.ts';
 
 const anUndo = (division = '') =>
   Object.assign(new OwnGtids({ gtids: `${UUID}:5`, excluded: [] }), { division });
@@ -50,13 +50,11 @@ test('an undo commits no part if it is unknown which rows the committed ones had
   );
 });
 
-test('the estimate of a transaction includes the parents in its write set', async () => {
-  const { db } = aSession(() => [
-    ['0', '100', '10'],
-    ['1', '100', '10'],
-  ]);
-  const journal = { workspace: { db }, tables: [USERS, ORDERS], foreignKeys: [ORDERS_USER, ORDERS_USER] };
-  assert.equal(await estimateBytes(journal as unknown as Journal), 200 + 10 * 2 * 8);
+test("the size of a change includes the write set of its table's unique and foreign keys", () => {
+  assertSql(
+    sizeOfChange({ tables: [USERS, ORDERS], foreignKeys: [ORDERS_USER, ORDERS_USER] }),
+    "changes.bytes + IF(changes.kind = 'change', 2, 1) * CASE changes.tbl WHEN 0 THEN 6 WHEN 1 THEN 34 END",
+  );
 });
 
 test('dropped data come back only into a database of the same tenant', async () => {

@@ -6,10 +6,9 @@ import type { GtidSet } from '../mysql/gtid.ts';
 import { shownTable } from '../mysql/sql/catalog.ts';
 import type { OwnGtids } from './base/own-gtids.ts';
 import { CannotUndo, NeedsRestore } from './base/session.ts';
-import { isSameTable } from './base/table-shape.ts';
+import { LOGGED_SIZE, sizeOfChange } from './merge/change-size.ts';
 import type { Journal, PartRange } from './merge/changes.ts';
 import { type Division, divideEachStep, divideIntoParts } from './merge/divide-into-parts.ts';
-import { WRITE_SET_BYTES } from './merge/journal.ts';
 
 export type Progress =
   /** No row has been committed, and all are to be in one transaction. */
@@ -37,16 +36,8 @@ export const isResumed = (progress: Progress): boolean =>
   progress.stage === 'finished' || (progress.stage === 'parts' && progress.committed > 0);
 
 /** Estimates the size of one transaction with all rows, as the group counts it. */
-export async function estimateBytes({ workspace: { db }, tables, foreignKeys }: Journal): Promise<number> {
-  const sizes = await db.run(
-    "SELECT tbl, SUM(bytes), COUNT(*) + SUM(kind = 'change') FROM changes GROUP BY tbl",
-  );
-  return sizes.reduce((sum, [number, bytes, images]) => {
-    const shape = tables[Number(number)]?.shape;
-    const parents = foreignKeys.filter(({ child }) => shape && isSameTable(child, shape));
-    return sum + Number(bytes) + Number(images) * parents.length * WRITE_SET_BYTES;
-  }, 0);
-}
+export const estimateBytes = (journal: Journal): Promise<number> =>
+  journal.workspace.db.number(`SELECT SUM(${sizeOfChange(journal)}) FROM changes`);
 
 export interface DivisionContext {
   readonly own: OwnGtids;
@@ -64,12 +55,13 @@ export interface DivisionContext {
 export async function divide(journal: Journal, context: DivisionContext): Promise<Progress> {
   // The limit decides whether rows that depend on each other in a cycle are split over several parts. An
   // earlier run may have had another limit, so the two extremes are tried as well.
-  const byLimits = [context.limit, 0, Number.POSITIVE_INFINITY].map(
-    (limit) => () => divideIntoParts(journal, limit),
+  const size = sizeOfChange(journal);
+  const byLimits = [size, LOGGED_SIZE].flatMap((one) =>
+    [context.limit, 0, Number.POSITIVE_INFINITY].map((limit) => () => divideIntoParts(journal, limit, one)),
   );
   const progress = await matchDivision([...byLimits, () => divideEachStep(journal)], context);
   const [[table] = []] = await journal.workspace.db.run(
-    `SELECT MIN(tbl) FROM changes GROUP BY part HAVING SUM(bytes) > ${Math.min(context.limit, Number.MAX_SAFE_INTEGER)}`,
+    `SELECT MIN(tbl) FROM changes GROUP BY part HAVING SUM(${size}) > ${Math.min(context.limit, Number.MAX_SAFE_INTEGER)}`,
   );
   const shape = table ? journal.tables[Number(table)]?.shape : undefined;
   if (shape)

@@ -5,6 +5,7 @@
  * and step.
  */
 import { ID } from '../base/workspace.ts';
+import { LOGGED_SIZE } from './change-size.ts';
 import type { Journal, TableStep } from './changes.ts';
 import {
   assignParts,
@@ -34,15 +35,15 @@ export interface Division {
 
 /**
  * Gives each row of the table `changes` the number of its part. `limit` is the size in bytes of the largest
- * transaction that the group accepts.
+ * transaction that the group accepts, and `size` is the SQL expression for the bytes of one change.
  */
-export async function divideIntoParts(journal: Journal, limit: number): Promise<Division> {
+export async function divideIntoParts(journal: Journal, limit: number, size: string): Promise<Division> {
   const { db, say } = journal.workspace;
   say('dividing the changes into transactions');
   const steps = journal.steps.flat();
   for (const [table, own] of Map.groupBy(steps, (step) => step.table))
     for (const statement of own.length > 1 ? linkChains(table, own) : []) await db.run(statement);
-  const count = steps.length > 0 ? await divide(journal, steps, 0, limit) : 0;
+  const count = steps.length > 0 ? await divide(journal, steps, 0, limit, size) : 0;
   // The digest includes the number of changes in each step. Two members' logs can differ in which mistakes
   // are adjacent and so form one step. The same rows then have other IDs, so the division is another one.
   const sizes =
@@ -59,7 +60,8 @@ export async function divideIntoParts(journal: Journal, limit: number): Promise<
 export async function divideEachStep(journal: Journal): Promise<Division> {
   await journal.workspace.db.run(`UPDATE changes SET chain = ${ID}`);
   let count = 0;
-  for (const step of journal.steps) count = await divide(journal, step, count, Number.POSITIVE_INFINITY);
+  for (const step of journal.steps)
+    count = await divide(journal, step, count, Number.POSITIVE_INFINITY, LOGGED_SIZE);
   return { count, digest: await digestOf(journal) };
 }
 
@@ -72,8 +74,9 @@ async function divide(
   steps: readonly TableStep[],
   previous: number,
   limit: number,
+  size: string,
 ): Promise<number> {
-  for (const statement of [...CREATE_ORDER_TABLES, listChains(steps), ...listWaits(steps, foreignKeys)])
+  for (const statement of [...CREATE_ORDER_TABLES, listChains(steps, size), ...listWaits(steps, foreignKeys)])
     await db.run(statement);
   for (let depth = 0, placed = 1; placed > 0 && depth < MAX_DEPTH; depth += 1)
     placed = await db.change(placeReadyChains(depth));

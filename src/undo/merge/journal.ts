@@ -17,6 +17,7 @@ import {
 import { ID, type Workspace } from '../base/workspace.ts';
 import type { Recording } from '../record/recording.ts';
 import { findBlankColumns } from './blank-columns.ts';
+import { COUNTED_KEY_BYTES } from './change-size.ts';
 import { type ChangeKind, CREATE_CHANGES, type Journal, type TableStep } from './changes.ts';
 import { pairColumns, RowConverter } from './convert-rows.ts';
 import { wasChanged } from './revert-sql.ts';
@@ -27,9 +28,6 @@ import {
   type UndoTarget,
   type WorkingTables,
 } from './working-tables.ts';
-
-/** The bytes that Group Replication adds to a transaction for each unique or foreign key of a row image. */
-export const WRITE_SET_BYTES = 8;
 
 const KINDS: readonly ChangeKind[] = ['change', 'putBack', 'remove'];
 
@@ -122,7 +120,7 @@ export function insertChanges(
   range: string,
 ): string {
   const { shape, number } = table;
-  const overhead = Math.ceil(shape.columns.length / 8) + WRITE_SET_BYTES * shape.uniques.length;
+  const overhead = Math.ceil(shape.columns.length / 8) + COUNTED_KEY_BYTES * shape.uniques.length;
   const [old, mistaken] = [`${table.before} AS old`, `${table.after} AS mistaken`];
   const { images, rows, condition } = {
     change: {

@@ -60,9 +60,10 @@ export function linkChains(table: WorkingTables, steps: readonly TableStep[]): s
   ];
 }
 
-export const listChains = (steps: readonly TableStep[]): string => sql`
+/** `size` is the expression for the bytes of one change. */
+export const listChains = (steps: readonly TableStep[], size: string): string => sql`
   INSERT INTO chains (${ID}, oldest, tbl, bytes)
-  SELECT chain, MIN(${ID}), MIN(tbl), SUM(bytes) FROM changes WHERE ${isOfSteps(steps)} GROUP BY chain`;
+  SELECT chain, MIN(${ID}), MIN(tbl), SUM(${size}) FROM changes WHERE ${isOfSteps(steps)} GROUP BY chain`;
 
 type Side = readonly [table: WorkingTables, moment: 'before' | 'after', columns: readonly KeyPart[]];
 
