@@ -52,6 +52,16 @@ const withoutStore = (newest: string): Change =>
       },
     },
   );
+const STREAMING = { type: 'Ready', status: 'True' };
+const withSource = (status: object) =>
+  ({
+    sources: [
+      {
+        metadata: { name: 'orders', generation: 1 },
+        status: { observedGeneration: 1, conditions: [STREAMING], ...status },
+      },
+    ],
+  }) as unknown as Change;
 const agent = { name: AGENT_CONTAINER, volumeMounts: [{ name: AGENT_TOKEN_VOLUME, mountPath: '/' }] };
 const onNodes = (...nodes: number[]) => ({
   members: nodes.map((node) => ({
@@ -78,6 +88,7 @@ const READY: ProductionFacts = {
   now: new Date(day(4)),
   ...onNodes(0, 1, 2),
   ...inZones('a', 'b', 'c'),
+  sources: [],
   classes: [aDefaultClass('kept', 'Retain', 1), aDefaultClass('plain', 'Delete', 2)],
   rules: shipped('monitoring/alerts.yaml'),
   policies: [policy],
@@ -254,6 +265,19 @@ const CASES: readonly (readonly [string, Change, string])[] = [
     { rules: [{ spec: { groups: [{ rules: [{ alert: 'Other' }] }] } }] },
     'no alerts',
   ],
+  ['a source that streams', withSource({}), ''],
+  [
+    'a source that has stopped',
+    withSource({ conditions: [{ type: 'Ready', status: 'False' }] }),
+    'no sources',
+  ],
+  ['a source with a warning', withSource({ warnings: ['An entry matches no column.'] }), 'no sources'],
+  [
+    'a backfill that may not read',
+    withSource({ conditions: [STREAMING, { type: 'Backfilled', reason: 'NotPermitted' }] }),
+    'no sources',
+  ],
+  ['no right to list sources', { sources: forbidden }, 'unknown sources'],
   ['no admission policy', { policies: [] }, 'no admission-policy'],
   [
     'an admission policy binding that only warns',

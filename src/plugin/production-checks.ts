@@ -7,6 +7,7 @@ import { agentContainerOf } from '../api/find-agent-container.ts';
 import { NO_DEFAULT_CLASS, NO_DEFAULT_CLASS_REMEDY } from '../api/missing-storage-class.ts';
 import { conditionOf, type MysqlSpec, scratchClassOf } from '../api/mysql.ts';
 import { verifyName } from '../api/object-names-labels-and-ports.ts';
+import { type MysqlSource, readyConditionOf } from '../api/source.ts';
 import { traitsOf } from '../api/state-traits.ts';
 import { timestamp } from '../api/timestamp.ts';
 import { nextRun } from '../backup/status/next-cron-run.ts';
@@ -89,6 +90,7 @@ const CHECKS: Readonly<Record<string, ProductionCheck>> = {
       : ok('no other namespace is admitted'),
   compression: onceApplied(compression),
   'foreign-keys': foreignKeys,
+  sources,
   restart,
   alerts,
   'admission-policy': admissionPolicy,
@@ -129,6 +131,27 @@ function onMembers(
   return no(
     `${behind.metadata?.name} does not have spec.resources yet`,
     `Follow the rolling update with: ${typed(`kubectl mysql status ${mysql.metadata.name}`)}`,
+  );
+}
+
+/** Returns what is wrong with a source, as a clause. */
+function troubleOf(source: MysqlSource): string | undefined {
+  const { conditions = [], warnings = [] } = source.status ?? {};
+  const ready = readyConditionOf(source);
+  if (ready?.status !== 'True') return `is not Ready (${ready?.reason ?? 'not reconciled yet'})`;
+  const { reason = 'Complete' } = conditions.find(({ type }) => type === 'Backfilled') ?? {};
+  if (reason !== 'Complete' && reason !== 'Running') return `has a backfill that is ${reason}`;
+  return warnings.length > 0 ? 'has warnings' : undefined;
+}
+
+function sources({ sources: all }: ProductionFacts, typed: AddKubectlOptions): Verdict {
+  if ('unreadable' in all) return unread(all, 'MysqlSources');
+  const failing = all.filter(troubleOf);
+  if (failing.length === 0)
+    return ok(all.length > 0 ? `${all.length} of ${all.length} are Ready` : 'it has no MysqlSource');
+  return no(
+    failing.map((source) => `${source.metadata.name} ${troubleOf(source)}`).join(', '),
+    `See: ${typed(`kubectl describe mysqlsource ${failing.map(({ metadata }) => metadata.name).join(' ')}`)}`,
   );
 }
 

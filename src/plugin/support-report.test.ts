@@ -18,3 +18,40 @@ test('a user who may not read Secrets still gets a support report', async () => 
   const files = await collectSupportReport(failingOnSecrets(new Forbidden('you may not list secrets')), 'db');
   assert.equal(files['version.txt'], 'some output\n');
 });
+
+test("a support report has a Mysql's sources, but no token of a sink's URL, no answer of a sink and no key of a backfill", async () => {
+  const message =
+    'The event was not delivered: the sink answers 400 with the text "bad \\"PRIVATE\\" row". To send it again';
+  const url = 'https://sink.test/in?token=PRIVATE';
+  const source = (name: string, mysql: string) => ({
+    metadata: { name },
+    spec: { mysql: { name: mysql }, sink: { uri: 'in?token=PRIVATE' } },
+    status: { sinkUri: url, conditions: [{ message }] },
+  });
+  const objects: Record<string, object[]> = {
+    'mysqlsources.example.com': [source('orders', 'db'), source('PRIVATE', 'other')],
+    pod: [
+      { metadata: { name: 'orders.mysqlsource-1' }, env: [{ value: JSON.stringify({ sink: { url } }) }] },
+    ],
+    'deployment,configmap': [
+      {
+        data: {
+          position: JSON.stringify({ backfill: { table: { after: ['PRIVATE'] } } }),
+          report: JSON.stringify({ message }),
+        },
+      },
+    ],
+  };
+  const kubectl = {
+    text: async ([verb]: string[]) =>
+      verb === 'logs' ? `${JSON.stringify({ msg: message })}\n` : 'some output\n',
+    list: async (resource: string) => objects[resource] ?? [],
+  } as unknown as Kubectl;
+  const files = await collectSupportReport(kubectl, 'db');
+  assert.doesNotMatch(JSON.stringify(files), /PRIVATE/);
+  assert.match(files['mysqlsources.json'] ?? '', /https:\/\/sink.test\/in\?\[left out\]/);
+  assert.match(
+    files['logs/orders.mysqlsource-1.txt'] ?? '',
+    /answers 400 with the text \[left out\]\. To send/,
+  );
+});

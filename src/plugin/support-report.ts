@@ -15,6 +15,7 @@ import { CommandError, Forbidden, type Kubectl } from './client/kubectl.ts';
 import { OPERATOR_NAMESPACE } from './client/operator-mode.ts';
 import { DATABASE_RESOURCE, databasesOf } from './list-mysql-databases.ts';
 import { shareableLog, withRedactedMessages } from './redact-logs.ts';
+import { filesOfSources } from './report-sources.ts';
 
 /**
  * The kinds to collect from the operator's namespace, by file. Each mode has its own file, because kubectl
@@ -46,7 +47,7 @@ export async function collectSupportReport(kubectl: Kubectl, name: string | unde
   const add = async (file: string, args: readonly string[]): Promise<void> => {
     files[file] = withRedactedMessages(file, await kubectl.text(args).catch(notRead));
   };
-  const label = name ? `${LABEL.cluster}=${name}` : `${LABEL.app}=mysql`;
+  const label = name ? `${LABEL.cluster}=${name}` : `${LABEL.app}=mysql,!${LABEL.source}`;
   const jobs = name ? `${LABEL.jobOf}=${name}` : LABEL.jobOf;
   await Promise.all([
     add('mysqls.yaml', ['get', 'mysql', ...(name ? [name] : []), '-o', 'yaml']),
@@ -85,6 +86,7 @@ export async function collectSupportReport(kubectl: Kubectl, name: string | unde
       files[`logs/${pod.metadata?.name}.txt`] = await logsOf(kubectl, pod);
     }),
   );
+  Object.assign(files, await filesOfSources(kubectl, name, LOG_TAIL_LINES));
   return redactSecrets(await secretsOf(kubectl), files);
 }
 
