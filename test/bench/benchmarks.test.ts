@@ -182,10 +182,17 @@ test('npm run bench:undo prints the time of an undo and of a restore, the slowes
 test("npm run bench:source prints a source's rate, latency and memory, and its losses under a failover", {
   skip: noMysqld,
 }, async () => {
-  const { source } = JSON.parse(await lastLineOf('bench:source', '--rows 100 --megabytes 1'));
-  for (const name of ['eventsPerSecond', 'medianMs', 'peakAfterLargeMiB']) assert.ok(source[name] > 0, name);
-  const { changes, lost } = JSON.parse(await lastLineOf('bench:source', '--rows 2000 --failovers 1'));
-  assert.deepEqual([changes >= 2_000, lost], [true, 0]);
+  const { source } = JSON.parse(await lastLineOf('bench:source', '--rows 100 --megabytes 1 --concurrency 8'));
+  for (const figure of [
+    source.changes[8],
+    source.existing[8],
+    source.toSlowSink,
+    source.medianMs,
+    source.peakAfterLargeMiB,
+  ])
+    assert.ok(figure > 0);
+  const { changes, wrongRows } = JSON.parse(await lastLineOf('bench:source', '--rows 2000 --failovers 1'));
+  assert.deepEqual([changes >= 1_000, wrongRows], [true, 0]);
 });
 
 test('npm run bench:comparison prints the time to find a wrong row, and the cost under load and at rest', {

@@ -25,6 +25,7 @@ import { costOfRest } from './rest.ts';
 import { costOfSleep } from './sleep.ts';
 import { soakTable } from './soak-report.ts';
 import { playSoak } from './soak-run.ts';
+import { costOfLostNode } from './source/lost-node.ts';
 import { costOfDatabases } from './tenant-databases.ts';
 import { costOfUndo } from './undo-one-row.ts';
 import { costWithoutKnative } from './without-knative.ts';
@@ -54,6 +55,7 @@ into the namespace ${NAMESPACE} and leaves it there.
   --pooler-image NAME unused: poolers run in the operator's image
   --only databases    only how long a MysqlDatabase takes to its first login, and what 500 cost a reconcile
   --only changes      only how soon an edited object is repaired, and a Secret among 500 MysqlDatabases is acted on
+  --only source-node  only how long a MysqlSource with one pod or two sends nothing after its node loses power; needs CLUSTER_POWER
   --only without-knative
                       only how soon an operator without Knative is installed, reacts, and with CLUSTER_POWER leaves a lost node
   --only wake, --only agent
@@ -125,6 +127,7 @@ const WAITS = new Map<string, (...args: Parameters<typeof costOfKill>) => Promis
   ['kill', costOfKill],
   ['databases', costOfDatabases],
   ['changes', costOfChanges],
+  ['source-node', costOfLostNode],
   ['without-knative', costWithoutKnative],
 ]);
 const PARTS = [

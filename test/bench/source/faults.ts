@@ -1,10 +1,21 @@
-/** Counts the events that are lost, wrong or out of order while primaries and the source are killed. */
+/** Counts the rows that are lost, wrong or out of order while primaries and the source are killed. */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
+import { sourceObjectName } from '../../../src/api/source.ts';
+import { positionIn } from '../../../src/api/source-record.ts';
 import { serveCluster } from '../../../src/dev/fakes/serve-cluster.ts';
+import { contains, parseGtidSet } from '../../../src/mysql/gtid.ts';
+import { executedOn } from '../../mysqld/support/content.ts';
 import { Machine } from '../../mysqld/support/group.ts';
 import { bringBack, failOver } from '../../mysqld/support/source/churn.ts';
+import {
+  fillItems,
+  IndexSink,
+  ITEMS_TABLE,
+  idsOf,
+  writeToItems,
+} from '../../mysqld/support/source/index-sink.ts';
 import { prepareForSources } from '../../mysqld/support/source/rig.ts';
 import { Scene } from '../../mysqld/support/undo/scene.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -12,13 +23,12 @@ import { Random, SEED } from '../../support/random.ts';
 import { startSource } from './senders.ts';
 import { BenchSink } from './sink.ts';
 
-const KEYS = 10_000;
-const ROWS_IN_WRITE = 200;
+const ROWS_IN_WRITE = 100;
+const FILLED_AT_ONCE = 20_000;
+const CONCURRENCY = 64;
 const LONG_SECONDS = 3_600;
 
-/**
- * Each change raises its row's version by one, so the versions show every event that is missing or misplaced.
- */
+/** Half of the `rows` exist before the source starts, and the writes change as many. */
 export async function countFaults(rows: number, failovers: number) {
   const machine = await Machine.create();
   // A killed member needs this in its option file, where spec.config would put it.
@@ -26,7 +36,10 @@ export async function countFaults(rows: number, failovers: number) {
   await using scene = await Scene.create(3, machine);
   const [first = scene.primary, ...others] = scene.members;
   await prepareForSources(first, ...others);
-  await scene.sql('CREATE DATABASE app', 'CREATE TABLE app.counters (id INT PRIMARY KEY, version BIGINT)');
+  const existing = rows / 2;
+  await scene.sql('CREATE DATABASE app', 'USE app', ITEMS_TABLE, 'GRANT SELECT ON app.* TO event_source');
+  for (let first = 0; first < existing; first += FILLED_AT_ONCE)
+    await scene.sql('USE app', ...fillItems(Math.min(first + FILLED_AT_ONCE, existing), first));
   await using served = await serveCluster();
   await using sink = await BenchSink.start();
   // This proxy stands for the primary Service.
@@ -39,74 +52,75 @@ export async function countFaults(rows: number, failovers: number) {
       .pipe(near);
   });
   await once(service.listen(0, '127.0.0.1').unref(), 'listening');
-  const start = () => startSource(served, scene.members, (service.address() as AddressInfo).port, sink.url);
+  const settings = { concurrency: CONCURRENCY, backfill: { id: 'all', tables: ['app.*'], isChosen: false } };
+  const start = () =>
+    startSource(served, scene.members, (service.address() as AddressInfo).port, sink.url, settings);
+  const position = () => {
+    const { api } = served.cluster;
+    return positionIn(api.find(api.kindOf('v1', 'ConfigMap'), 'default', sourceObjectName('changes')));
+  };
 
-  const [seen, versions] = [new Map<string, string>(), new Map<number, number>()];
-  const counts = { outOfOrder: 0, changedUnderSameId: 0 };
-  sink.onEvent = ({ before, after }, id) => {
-    const content = `${after?.id} ${after?.version}`;
-    counts.changedUnderSameId += Number((seen.get(id) ?? content) !== content);
-    if (seen.has(id)) return;
-    seen.set(id, content);
-    const known = versions.get(Number(after?.id)) ?? 0;
-    counts.outOfOrder += Number(
-      Number(before?.version ?? 0) !== known || Number(after?.version) !== known + 1,
+  // Both the backfill and the writer are held to a share for each failover, so that every fault meets both.
+  const [index, open, random, luck] = [
+    new IndexSink(),
+    new Set<number>(),
+    new Random(SEED),
+    new Random(`${SEED} sink`),
+  ];
+  const { counts } = index;
+  let [share, overlapping, isOver] = [0, 0, false];
+  const isAhead = () => (position()?.backfill?.rows ?? 0) > share * existing;
+  let isSlow = false;
+  using _ = setInterval(() => {
+    isSlow = isAhead();
+  }, 100);
+  sink.onEvent = (data, id) => {
+    const ids = idsOf(data);
+    overlapping += Number(ids.some((one) => open.has(one)));
+    index.apply(id, data);
+    if (!(isSlow && data.op === 'r') && !luck.chance(0.01)) return undefined;
+    for (const one of ids) open.add(one);
+    return pause(isSlow && data.op === 'r' ? 100 : luck.below(20)).then(() =>
+      ids.map((one) => open.delete(one)),
     );
-    versions.set(Number(after?.id), Number(after?.version));
   };
   let source = start();
-  const dumps =
-    "SELECT 1 FROM performance_schema.threads WHERE PROCESSLIST_USER = 'event_source' AND PROCESSLIST_COMMAND LIKE 'Binlog Dump%'";
-  await eventually('the source reads', 60, async () => (await scene.sql(dumps)).length > 0);
-
-  // The writers are held to an equal share of the rows for each failover, so that each meets writes.
-  const random = new Random(SEED);
-  let [written, allowed] = [0, 0];
-  const writers = [1, 2].map(async () => {
-    for (let round = 0; written < rows && round < LONG_SECONDS * 100; round += 1) {
-      const from = random.below(KEYS);
-      const values = Array.from({ length: ROWS_IN_WRITE }, (_, at) => `(${from + at}, 1)`);
-      const write = () =>
-        scene.sql(`INSERT INTO app.counters VALUES ${values} ON DUPLICATE KEY UPDATE version = version + 1`);
-      if (written < allowed)
-        await write().then(
-          () => (written += ROWS_IN_WRITE),
-          () => pause(300),
-        );
-      else await pause(100);
-    }
-  });
+  const writer = (async () => {
+    for (let stamp = 1; !isOver && stamp < LONG_SECONDS * 100; stamp += 1)
+      await (counts.changes < share * existing
+        ? scene.sql('USE app', writeToItems(random, stamp, existing, ROWS_IN_WRITE)).catch(() => pause(300))
+        : pause(100));
+  })();
   try {
+    let duringBackfill = 0;
     for (let round = 1; round <= failovers; round += 1) {
-      const share = rows / failovers;
       const reaches = (part: number) =>
-        eventually('the writers go on', 600, async () => written >= (round - 1 + part) * share);
-      allowed = round * share;
+        eventually(
+          'the changes go on',
+          600,
+          async () => counts.changes >= ((round - 1 + part) * existing) / failovers,
+        );
+      share = round / failovers;
       await reaches(0.2);
       await source[Symbol.asyncDispose]();
       source = start();
       await reaches(0.6);
+      duringBackfill += Number(!position()?.backfill?.isDone);
       await bringBack(scene, await failOver(scene));
-      console.error(`… failover ${round} of ${failovers}: ${written} rows written, ${seen.size} received`);
+      console.error(`… failover ${round} of ${failovers}: ${JSON.stringify(counts)}`);
     }
-    await Promise.all(writers);
-    const table = await scene.sql('SELECT id, version FROM app.counters');
-    const changes = table.reduce((sum, [, version]) => sum + Number(version), 0);
-    await eventually('all events have arrived', LONG_SECONDS, async () => seen.size >= changes).catch(
-      () => undefined,
-    );
-    const wrongRows = table.filter(([id, version]) => versions.get(Number(id)) !== Number(version)).length;
-    return {
-      changes,
-      failovers,
-      kills: failovers,
-      lost: changes - seen.size,
-      wrongRows,
-      ...counts,
-      duplicates: sink.count - seen.size,
-    };
+    await eventually('all changes are written', 600, async () => counts.changes >= existing);
+    isOver = true;
+    await writer;
+    const executed = await executedOn(scene.primary);
+    await eventually('all events have arrived', LONG_SECONDS, async () => {
+      const { done = '', backfill } = position() ?? {};
+      return backfill?.isDone === true && contains(parseGtidSet(done), executed);
+    });
+    const wrongRows = index.differences(await scene.sql('SELECT id, stamp, note FROM app.items')).length;
+    return { failovers, kills: failovers, duringBackfill, wrongRows, overlapping, ...counts };
   } finally {
-    written = rows;
+    isOver = true;
     await source[Symbol.asyncDispose]();
     service.close();
   }

@@ -3,7 +3,7 @@ import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { sourceObjectName } from '../../../src/api/source.ts';
+import { type SourceSettings, sourceObjectName } from '../../../src/api/source.ts';
 import { SOURCE_NODE_FLAGS } from '../../../src/controller/sources/desired.ts';
 import type { ServedCluster } from '../../../src/dev/fakes/serve-cluster.ts';
 import { programPath } from '../../../src/dev/paths.ts';
@@ -31,22 +31,26 @@ export class Sender implements AsyncDisposable {
 let pods = 0;
 
 /**
- * `port` leads to the primary, which is one of `members`. The source goes on from its record, if it has one.
+ * `port` leads to the primary, which is one of `members`. Unless `isNew`, the source goes on from its record.
  */
 export function startSource(
   { cluster, api }: ServedCluster,
   members: readonly Pod[],
   port: number,
   sink: string,
+  changes: Partial<SourceSettings>,
+  isNew = false,
 ): Sender {
   const name = sourceObjectName('changes');
-  if (!cluster.api.find(cluster.api.kindOf('v1', 'ConfigMap'), 'default', name))
+  const kind = cluster.api.kindOf('v1', 'ConfigMap');
+  if (isNew && cluster.api.find(kind, 'default', name)) cluster.api.delete(kind, 'default', name);
+  if (!cluster.api.find(kind, 'default', name))
     cluster.applyAll([{ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } }]);
   const folder = members[0]?.folder ?? '';
   mkdirSync(join(folder, 'source'), { recursive: true });
   writeFileSync(join(folder, 'source', 'password'), SOURCE_PASSWORD);
   return new Sender(process.execPath, [...SOURCE_NODE_FLAGS, programPath('source')], {
-    SOURCE_SETTINGS: JSON.stringify(sourceSettings(sink, ['app.*'])),
+    SOURCE_SETTINGS: JSON.stringify({ ...sourceSettings(sink, ['app.*']), timeoutMs: 600_000, ...changes }),
     PRIMARY: `127.0.0.1:${port}`,
     MEMBERS: members.map((member) => `127.0.0.1:${member.port}`).join(),
     POD_NAME: `pod-${++pods}`,
@@ -59,8 +63,8 @@ export function startSource(
   });
 }
 
-/** Fetches Debezium with Maven into `folder`, and starts it. */
-export async function startDebezium(folder: string, server: Pod, sink: string): Promise<Sender> {
+/** Fetches Debezium with Maven into `folder`, and gives it a user. */
+export async function prepareDebezium(folder: string, server: Pod, sink: string) {
   const copy = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies';
   const project = join(import.meta.dirname, 'pom.xml');
   execFileSync(
@@ -82,5 +86,27 @@ export async function startDebezium(folder: string, server: Pod, sink: string): 
     "CREATE USER debezium IDENTIFIED BY 'debezium'",
     'GRANT SELECT, RELOAD, SHOW DATABASES, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO debezium',
   );
-  return new Sender('java', ['-cp', `${folder}:${folder}/*`, 'Debezium', `${server.port}`, 'debezium', sink]);
+  const signals = join(folder, 'signals');
+  const snapshot = {
+    id: 'bench',
+    type: 'execute-snapshot',
+    data: { 'data-collections': ['app.existing'], type: 'INCREMENTAL' },
+  };
+  return {
+    start: (threads: number) =>
+      new Sender('java', [
+        '-cp',
+        `${folder}:${folder}/*`,
+        'Debezium',
+        `${server.port}`,
+        'debezium',
+        sink,
+        `${threads}`,
+        signals,
+      ]),
+    backfill: async (running: Sender) => {
+      writeFileSync(signals, `${JSON.stringify(snapshot)}\n`);
+      return running;
+    },
+  };
 }

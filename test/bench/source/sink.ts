@@ -2,16 +2,12 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-
-export interface RowData {
-  readonly before: { readonly id: number; readonly version: string } | null;
-  readonly after: { readonly id: number; readonly version: string } | null;
-}
+import type { ItemEvent } from '../../mysqld/support/source/index-sink.ts';
 
 export class BenchSink implements AsyncDisposable {
   count = 0;
   /** Gets each event. The answer waits for a promise that it returns. */
-  onEvent: (data: RowData, id: string) => Promise<unknown> | undefined = () => undefined;
+  onEvent: (data: ItemEvent, id: string) => Promise<unknown> | undefined = () => undefined;
   readonly #server = createServer((request, response) => {
     const chunks: Buffer[] = [];
     request.on('data', (chunk: Buffer) => chunks.push(chunk));

@@ -15,9 +15,10 @@ export interface ItemEvent {
 
 export const ITEMS_TABLE = 'CREATE TABLE items (id INT PRIMARY KEY, stamp INT NOT NULL, note VARCHAR(40))';
 
-export const fillItems = (rows: number): string[] => [
+/** Returns the statements that insert the rows from the `first` one on, with every other id. */
+export const fillItems = (rows: number, first = 0): string[] => [
   `SET cte_max_recursion_depth = ${rows + 1}`,
-  `INSERT INTO items WITH RECURSIVE n (i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM n WHERE i + 1 < ${rows}) SELECT 2 * i, 0, CONCAT('é', i) FROM n`,
+  `INSERT INTO items WITH RECURSIVE n (i) AS (SELECT ${first} UNION ALL SELECT i + 1 FROM n WHERE i + 1 < ${rows}) SELECT 2 * i, 0, CONCAT('é', i) FROM n`,
 ];
 
 /** Returns one write of about `rows` rows, for a table that `fillItems(total)` has filled. */
