@@ -154,6 +154,7 @@ export const EXCLUDED_FILES: readonly Exclusion[] = [
       'test/e2e/faults/sleep.test.ts',
       'test/e2e/faults/minimum-memory.test.ts',
       'test/e2e/faults/source.test.ts',
+      'test/e2e/faults/source-index.test.ts',
       'test/e2e/faults/standby.test.ts',
     ],
   },

@@ -1,41 +1,14 @@
 /** Runs a MysqlSource on a real cluster, from a Mysql that sleeps to a Knative Service that is at zero. */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { e2eTest } from '../support/e2e.ts';
-import { kubectl, pollCluster } from '../support/kubectl.ts';
+import { functionOf, KNATIVE_SERVICE } from '../support/guide-function.ts';
+import { pollCluster } from '../support/kubectl.ts';
 import { inMember, local } from '../support/members.ts';
-import { NAMESPACE } from '../support/names.ts';
 import { realMysql } from '../support/samples.ts';
-
-const PAGE = readFileSync(new URL('../../../docs/user/sources.md', import.meta.url), 'utf8');
-/** The function that the manual offers to copy. */
-const FUNCTION = /```js\n(.*?) *```/s.exec(PAGE)?.[1] ?? assert.fail('the page has no function');
 
 e2eTest(
   'source: a write wakes a sleeping Mysql, whose source then wakes a Knative Service with the row, and all three go back to zero',
   async (at) => {
-    const image = await kubectl(
-      'get',
-      'ksvc',
-      '-n',
-      NAMESPACE,
-      'mysql-operator',
-      '-o',
-      'jsonpath={.spec.template.spec.containers[0].image}',
-    );
-    const sink = { apiVersion: 'serving.knative.dev/v1', kind: 'Service' };
-    const template = {
-      metadata: { annotations: { 'autoscaling.knative.dev/window': '20s' } },
-      spec: {
-        containers: [
-          {
-            image,
-            imagePullPolicy: 'IfNotPresent',
-            command: ['node', '--input-type=module', '-e', FUNCTION],
-          },
-        ],
-      },
-    };
     await at.apply(
       realMysql('shop', {
         size: 1,
@@ -49,7 +22,7 @@ e2eTest(
         spec: {
           mysql: { name: 'shop' },
           tables: ['app.orders'],
-          sink: { ref: { ...sink, name: 'send-receipt' } },
+          sink: { ref: { ...KNATIVE_SERVICE, name: 'send-receipt' } },
         },
       },
     );
@@ -80,7 +53,7 @@ e2eTest(
       /-p '(.*)'$/.exec(message)?.[1] ?? assert.fail(message),
     );
     await reports('SinkNotFound', 60);
-    await at.apply({ ...sink, metadata: { name: 'send-receipt' }, spec: { template } });
+    await at.apply(functionOf('sources.md', 'send-receipt'));
     await reports('Streaming', 240);
     assert.deepEqual([(await at.get('pod', 'shop-0')).metadata.uid, await started()], before);
     assert.match(

@@ -2,6 +2,7 @@
  * Runs sources against one standalone server: what they send, and where they stop rather than skip a change.
  */
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { LOST_POSITION, positionIn, stopIn } from '../../../src/api/source-record.ts';
 import { TakenOver } from '../../../src/event-source/record.ts';
@@ -9,6 +10,7 @@ import { newTimeline } from '../../../src/mysql/group/timeline-marker-gtids.ts';
 import { Receiver } from '../../support/event-receiver.ts';
 import { eventually } from '../../support/eventually.ts';
 import { Random, SEED } from '../../support/random.ts';
+import { checkOut, FIRST_RELEASE_OF } from '../../support/release.ts';
 import { executedOn } from '../support/content.ts';
 import { columnTypes } from '../support/copy-values.ts';
 import { select } from '../support/defaults.ts';
@@ -296,6 +298,30 @@ describe('a source', { skip: noMysqld || without('sources', '8.0.20') }, () => {
       await source.sent(),
       Array.from({ length: 40 }, (_, id) => id),
     );
+  });
+
+  test('goes on in the middle of a transaction where the first release has stopped, with the ids of that release', async () => {
+    await using source = await sourceOnNewDatabase(primary);
+    const { receiver, program } = source;
+    source.program = (
+      await import(join(checkOut(FIRST_RELEASE_OF.sources), 'src/event-source/run.ts'))
+    ).runSource;
+    await source.stream();
+    const start = source.record?.data;
+    await source.insert(1, 2, 3);
+    await source.sql('TRUNCATE t');
+    await source.caughtUp();
+    const events = () => receiver.accepted.splice(0).map(({ id, data }) => [id, { ...data, ts_ms: 0 }]);
+    const expected = events();
+    await source.stop();
+    source.createRecord(start);
+    receiver.answer = ({ data }) => (data.key?.id === 2 ? 400 : 200);
+    await source.restart();
+    await source.reports('EventRejected');
+    [source.program, receiver.answer] = [program, () => 200];
+    await source.restart();
+    await source.caughtUp();
+    assert.deepEqual([events(), expected.length], [expected, 4]);
   });
 
   test('stops if its log is purged, and a skip goes on with the oldest log that is left', async () => {

@@ -83,6 +83,8 @@ export class SourceRig implements AsyncDisposable {
   readonly log: string[] = [];
   settings: SourceSettings;
   timing = TIMING;
+  /** The program of the next pods. A test may set that of an earlier release. */
+  program = runSource;
   /** While this is true, the pods' new logins to the primary fail. */
   isMysqlDown = false;
   /** The pods that cannot reach the API server. */
@@ -160,7 +162,7 @@ export class SourceRig implements AsyncDisposable {
       members: () => this.#servers.members.map(targetOf),
     };
     const log = (line: string) => void this.log.push(line);
-    const run = runSource({ settings, api, log, signal: ending.signal, timing: this.timing });
+    const run = this.program({ settings, api, log, signal: ending.signal, timing: this.timing });
     const ended = run.catch((error: unknown) => log(`${settings.pod} has failed: ${error}`));
     this.#running.add({
       end(isKill) {
