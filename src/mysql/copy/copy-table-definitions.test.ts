@@ -1,11 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import {
-  autoIncrementOf,
-  foreignKeysOf,
-  hasFullText,
-  keysOf,
-} from '../sql/parse-show-create-table.ts';
+import { autoIncrementOf, foreignKeysOf, hasFullText, keysOf } from '../sql/parse-show-create-table.ts';
 import { assertUnchanged } from './copy-table-definitions.ts';
 
 const statement = (counter = 7, type = 'int'): string => `CREATE TABLE \`t\` (

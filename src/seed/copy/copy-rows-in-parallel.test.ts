@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { copyRows, type RowsRequest } from './copy-rows-in-parallel.ts';
 import type { RowSink } from '../../mysql/copy/intercept-row-packets.ts';
+import { copyRows, type RowsRequest } from './copy-rows-in-parallel.ts';
 
 const key = { name: 'k', type: 'varchar', charset: 'latin1', collation: 'latin1_bin' };
 const table = {

@@ -3,10 +3,15 @@
  * while both servers still cache its pages.
  */
 import { type Range, ranges, WHOLE } from '../../mysql/checksum/split-key-ranges.ts';
+import {
+  asCopyFailure,
+  asJsonCopyFailure,
+  CopyFailed,
+  withCopyErrors,
+} from '../../mysql/copy/copy-errors.ts';
+import type { CopySession, Warning } from '../../mysql/copy/raw-bytes-session.ts';
 import { quoteTable, shownTable, type Table } from '../../mysql/sql/catalog.ts';
 import { shownName } from '../../mysql/sql/quote.ts';
-import { asCopyFailure, asJsonCopyFailure, CopyFailed, withCopyErrors } from '../../mysql/copy/copy-errors.ts';
-import type { CopySession, Warning } from '../../mysql/copy/raw-bytes-session.ts';
 import { type SessionPair, streamKeyRange, streamKeyRangeWithSurrogates } from './stream-key-range.ts';
 import type { CopyVerdict, VerifyRange } from './verify-range.ts';
 

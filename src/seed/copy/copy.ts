@@ -4,12 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { NoSnapshot, startSnapshot } from '../../mysql/checksum/start-consistent-snapshot.ts';
-import { SERVER_SCHEMAS, shownTable } from '../../mysql/sql/catalog.ts';
-import { hasFullText } from '../../mysql/sql/parse-show-create-table.ts';
-import { shownName } from '../../mysql/sql/quote.ts';
-import { abbreviateList } from '../../util/abbreviate-list.ts';
 import { CopyFailed, changedDuringCopy, withCopyErrors } from '../../mysql/copy/copy-errors.ts';
-import { copyRows, type InexactColumn } from './copy-rows-in-parallel.ts';
 import {
   assertSameColumns,
   assertSameNames,
@@ -21,10 +16,15 @@ import {
   readDefinitions,
 } from '../../mysql/copy/copy-table-definitions.ts';
 import { createObjects } from '../../mysql/copy/create-stored-objects.ts';
-import { CopyConnections, type Servers } from './manage-connections.ts';
-import { buildIndexes, postponeIndexes } from './postpone-secondary-indexes.ts';
 import { readStoredObjects } from '../../mysql/copy/read-stored-objects.ts';
 import { Ddl } from '../../mysql/copy/run-ddl.ts';
+import { SERVER_SCHEMAS, shownTable } from '../../mysql/sql/catalog.ts';
+import { hasFullText } from '../../mysql/sql/parse-show-create-table.ts';
+import { shownName } from '../../mysql/sql/quote.ts';
+import { abbreviateList } from '../../util/abbreviate-list.ts';
+import { copyRows, type InexactColumn } from './copy-rows-in-parallel.ts';
+import { CopyConnections, type Servers } from './manage-connections.ts';
+import { buildIndexes, postponeIndexes } from './postpone-secondary-indexes.ts';
 import { type VerifyRange, verifyRange } from './verify-range.ts';
 
 export interface CopyRequest extends Servers {

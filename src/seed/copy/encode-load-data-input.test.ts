@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from '../../../test/support/property.ts';
-import { LoadDataEncoder, type MakeRecoder } from './encode-load-data-input.ts';
 import { RowPackets } from '../../mysql/copy/intercept-row-packets.ts';
+import { LoadDataEncoder, type MakeRecoder } from './encode-load-data-input.ts';
 import { exactDoubles } from './preserve-json-doubles.ts';
 import { asUcs2 } from './utf8-surrogates.ts';
 

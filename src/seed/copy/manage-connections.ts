@@ -3,12 +3,12 @@
  * that the source still responds.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errorNumberOf } from '../../mysql/source/client-error-numbers.ts';
-import type { Session } from '../../mysql/sql/session.ts';
 import { asCopyFailure, type Side } from '../../mysql/copy/copy-errors.ts';
-import { misreadsDoubles } from './preserve-json-doubles.ts';
 import { CopySession } from '../../mysql/copy/raw-bytes-session.ts';
 import { prepareSource, prepareTarget, prepareTargetServer } from '../../mysql/copy/session-variables.ts';
+import { errorNumberOf } from '../../mysql/source/client-error-numbers.ts';
+import type { Session } from '../../mysql/sql/session.ts';
+import { misreadsDoubles } from './preserve-json-doubles.ts';
 import type { SessionPair } from './stream-key-range.ts';
 
 export interface Servers {

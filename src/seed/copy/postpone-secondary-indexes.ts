@@ -3,6 +3,11 @@
  * faster than row-by-row inserts. A trial on the empty table first checks that dropping and adding the
  * indexes gives the same definition.
  */
+
+import { asCopyFailure, CopyFailed, isRefusal, withCopyErrors } from '../../mysql/copy/copy-errors.ts';
+import { createTable, showCreate, type TableDefinition } from '../../mysql/copy/copy-table-definitions.ts';
+import { type Bytes, bytesOf, type CopySession } from '../../mysql/copy/raw-bytes-session.ts';
+import type { Ddl } from '../../mysql/copy/run-ddl.ts';
 import { quoteTable, shownTable, type Table } from '../../mysql/sql/catalog.ts';
 import {
   foreignKeysOf,
@@ -10,10 +15,6 @@ import {
   keysOf,
   withoutAutoIncrement,
 } from '../../mysql/sql/parse-show-create-table.ts';
-import { asCopyFailure, CopyFailed, isRefusal, withCopyErrors } from '../../mysql/copy/copy-errors.ts';
-import { createTable, showCreate, type TableDefinition } from '../../mysql/copy/copy-table-definitions.ts';
-import { type Bytes, bytesOf, type CopySession } from '../../mysql/copy/raw-bytes-session.ts';
-import type { Ddl } from '../../mysql/copy/run-ddl.ts';
 
 /**
  * The minimum number of rows for which indexes are postponed. For smaller tables, the extra statements cost

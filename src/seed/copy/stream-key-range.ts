@@ -1,11 +1,11 @@
 /** Streams the rows of a range from a SELECT into a LOAD DATA, with no conversion of character sets. */
 import { Readable } from 'node:stream';
 import type { Range } from '../../mysql/checksum/split-key-ranges.ts';
+import type { CopySession, Warning } from '../../mysql/copy/raw-bytes-session.ts';
 import { type Column, exactFloat, isFloat, quoteTable, type Table } from '../../mysql/sql/catalog.ts';
 import { quoteName } from '../../mysql/sql/quote.ts';
 import { FILE_FORMAT, LoadDataEncoder, type MakeRecoder } from './encode-load-data-input.ts';
 import { exactDoubles } from './preserve-json-doubles.ts';
-import type { CopySession, Warning } from '../../mysql/copy/raw-bytes-session.ts';
 import { asUcs2, hasSurrogates, isUtf8Text } from './utf8-surrogates.ts';
 
 /** A source session that reads from the snapshot, and the target session that writes those rows. */

@@ -2,14 +2,15 @@
  * Creates dropped databases, tables, columns and stored objects again. A table is filled under a temporary
  * name, so that clients see it only when it is complete.
  */
+
+import { type Bytes, bytesOf, textOf } from '../../mysql/copy/raw-bytes-session.ts';
+import { describeStoredObject, type StoredObject } from '../../mysql/copy/read-stored-objects.ts';
 import { EMPTY, type GtidSet } from '../../mysql/gtid.ts';
 import { listColumns, quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
 import { serverError } from '../../mysql/sql/classify-errors.ts';
 import { QUOTED_NAME } from '../../mysql/sql/lexer.ts';
 import { foreignKeysOf } from '../../mysql/sql/parse-show-create-table.ts';
 import { quoteName, shownName } from '../../mysql/sql/quote.ts';
-import { type Bytes, bytesOf, textOf } from '../../mysql/copy/raw-bytes-session.ts';
-import { describeStoredObject, type StoredObject } from '../../mysql/copy/read-stored-objects.ts';
 import { messageOf } from '../../util/error-message.ts';
 import { parentIn, withParent } from '../base/constraint-text.ts';
 import type { OwnGtids } from '../base/own-gtids.ts';

@@ -3,11 +3,12 @@
  * dropped column, and the AUTO_INCREMENT counter of a truncated table. The statements fit the table as it is
  * now. If existing rows would make one fail, it is put in a note that says what to correct first.
  */
+
+import { type Bytes, bytesOf, textOf } from '../../mysql/copy/raw-bytes-session.ts';
 import { quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
 import { serverError } from '../../mysql/sql/classify-errors.ts';
 import { autoIncrementOf } from '../../mysql/sql/parse-show-create-table.ts';
 import { quoteName, shownName } from '../../mysql/sql/quote.ts';
-import { type Bytes, bytesOf, textOf } from '../../mysql/copy/raw-bytes-session.ts';
 import { keyLinesOf, keyNameIn, namesIn, selectViolations } from '../base/constraint-text.ts';
 import type { UndoSession } from '../base/session.ts';
 import {

@@ -3,8 +3,8 @@
  * ones. This is called keeping them aside. An object that equals the old one stays as it is.
  */
 import type { KeptAside } from '../../api/undo.ts';
-import { quoteTable } from '../../mysql/sql/catalog.ts';
 import { readStoredObjectsIn, type StoredObject } from '../../mysql/copy/read-stored-objects.ts';
+import { quoteTable } from '../../mysql/sql/catalog.ts';
 import type { UndoSession } from '../base/session.ts';
 import { isSameObject, type Recording } from '../record/recording.ts';
 import type { Definitions } from './definitions.ts';

@@ -8,10 +8,10 @@
  * snapshot, until that yields no more statements. This file does no I/O.
  */
 import { hash } from 'node:crypto';
-import { quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
-import { quoteName, shownName } from '../../mysql/sql/quote.ts';
 import { type Bytes, bytesOf, textOf } from '../../mysql/copy/raw-bytes-session.ts';
 import type { StoredObject } from '../../mysql/copy/read-stored-objects.ts';
+import { quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
+import { quoteName, shownName } from '../../mysql/sql/quote.ts';
 import {
   type Constraint,
   constraintsOf,

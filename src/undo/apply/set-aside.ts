@@ -8,10 +8,10 @@
  */
 import type { KeptAside } from '../../api/undo.ts';
 import { Permanent } from '../../errors.ts';
-import { quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
-import { shownName } from '../../mysql/sql/quote.ts';
 import type { Bytes } from '../../mysql/copy/raw-bytes-session.ts';
 import { readStoredObjectsIn } from '../../mysql/copy/read-stored-objects.ts';
+import { quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
+import { shownName } from '../../mysql/sql/quote.ts';
 import type { MistakeLog } from '../base/mistake-log.ts';
 import type { OwnGtids } from '../base/own-gtids.ts';
 import type { Primary } from '../base/primary.ts';

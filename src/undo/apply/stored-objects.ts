@@ -1,9 +1,10 @@
 /** Creates recorded triggers, views, routines and events on the primary, and edits their statements. */
-import { QUOTED_NAME } from '../../mysql/sql/lexer.ts';
-import { quoteName } from '../../mysql/sql/quote.ts';
+
 import { asCreated } from '../../mysql/copy/create-stored-objects.ts';
 import { type Bytes, bytesOf } from '../../mysql/copy/raw-bytes-session.ts';
 import type { StoredObject } from '../../mysql/copy/read-stored-objects.ts';
+import { QUOTED_NAME } from '../../mysql/sql/lexer.ts';
+import { quoteName } from '../../mysql/sql/quote.ts';
 import type { UndoSession } from '../base/session.ts';
 
 const NAME = `(?:${QUOTED_NAME}|"(?:[^"]|"")*")`;

@@ -1,7 +1,8 @@
 /** Builds the SQL that compares, reads and writes values exactly, whatever their type and collation. */
+
+import type { Bytes } from '../../mysql/copy/raw-bytes-session.ts';
 import { type Column, exactFloat, isFloat } from '../../mysql/sql/catalog.ts';
 import { quoteBytes, quoteName } from '../../mysql/sql/quote.ts';
-import type { Bytes } from '../../mysql/copy/raw-bytes-session.ts';
 import type { KeyPart } from './table-shape.ts';
 
 type Named = { readonly name: string };

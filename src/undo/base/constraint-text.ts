@@ -1,11 +1,12 @@
 /**
  * Reads and edits the lines that SHOW CREATE TABLE prints for keys and constraints. This file does no I/O.
  */
+
+import { type Bytes, bytesOf, textOf } from '../../mysql/copy/raw-bytes-session.ts';
 import { quoteTable, type TableName } from '../../mysql/sql/catalog.ts';
 import { QUOTED_NAME, unquoted } from '../../mysql/sql/lexer.ts';
 import { itemsOf } from '../../mysql/sql/parse-show-create-table.ts';
 import { quoteName } from '../../mysql/sql/quote.ts';
-import { type Bytes, bytesOf, textOf } from '../../mysql/copy/raw-bytes-session.ts';
 import { hasValues, listOf, matches } from './column-sql.ts';
 import { named, type TableShape } from './table-shape.ts';
 

@@ -2,14 +2,14 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { Disconnected, Permanent, Retryable } from '../../errors.ts';
 import { keepOutOfDigests, queryGtidExecuted } from '../../mysql/checksum/prepare-session.ts';
+import { isSessionError } from '../../mysql/copy/copy-errors.ts';
+import { prepareTarget } from '../../mysql/copy/session-variables.ts';
 import { timelineOf } from '../../mysql/group/timeline-marker-gtids.ts';
 import { EMPTY, type GtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
 import { serverError } from '../../mysql/sql/classify-errors.ts';
 import { connect, type Target } from '../../mysql/sql/connect.ts';
 import { SHORT_LOCK_TIMEOUT } from '../../mysql/sql/lock-timeouts.ts';
 import { quoteText } from '../../mysql/sql/quote.ts';
-import { isSessionError } from '../../mysql/copy/copy-errors.ts';
-import { prepareTarget } from '../../mysql/copy/session-variables.ts';
 import { messageOf } from '../../util/error-message.ts';
 import { UndoSession } from './session.ts';
 

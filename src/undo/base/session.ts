@@ -2,10 +2,10 @@
 import { Permanent } from '../../errors.ts';
 import type { RowChange } from '../../mysql/binlog/row-images.ts';
 import { RowStatement, type RowTarget } from '../../mysql/binlog/write-row-events.ts';
+import { CopySession } from '../../mysql/copy/raw-bytes-session.ts';
 import { shownTable, type TableName } from '../../mysql/sql/catalog.ts';
 import type { Rows } from '../../mysql/sql/queryable.ts';
 import { NO_TIMEOUT } from '../../mysql/sql/session.ts';
-import { CopySession } from '../../mysql/copy/raw-bytes-session.ts';
 
 const RESTORE_INSTEAD =
   'Restore to just before the mistake instead, with kubectl mysql restore --before GTID';

@@ -1,10 +1,11 @@
 /** Reads what an undo must know about a table: its columns, unique keys, checks and foreign keys. */
+
+import { showCreate } from '../../mysql/copy/copy-table-definitions.ts';
+import { type Bytes, bytesOf, textOf } from '../../mysql/copy/raw-bytes-session.ts';
 import { type Column, listColumns, quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
 import { QUOTED_NAME, QUOTED_TEXT } from '../../mysql/sql/lexer.ts';
 import { engineOf, itemsOf } from '../../mysql/sql/parse-show-create-table.ts';
 import { quoteName, quoteText } from '../../mysql/sql/quote.ts';
-import { showCreate } from '../../mysql/copy/copy-table-definitions.ts';
-import { type Bytes, bytesOf, textOf } from '../../mysql/copy/raw-bytes-session.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { CannotUndo, excludeAdvice, type UndoSession } from './session.ts';
 

@@ -10,8 +10,8 @@ import { LENGTH_AT, MAGIC } from '../../mysql/binlog/event-format.ts';
 import { readRowEvents } from '../../mysql/binlog/read-row-events.ts';
 import { type RowImage, rowsIn, type TableMap } from '../../mysql/binlog/row-images.ts';
 import { binlogStatement } from '../../mysql/binlog/write-row-events.ts';
-import { quoteText } from '../../mysql/sql/quote.ts';
 import { prepareTarget } from '../../mysql/copy/session-variables.ts';
+import { quoteText } from '../../mysql/sql/quote.ts';
 import type { UndoSession } from './session.ts';
 
 export const WORKSPACE = 'mysql_operator_undo';

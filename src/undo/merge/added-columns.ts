@@ -3,9 +3,10 @@
  * is the default at the time of the ALTER TABLE, which a migration often changes or drops in its next
  * statement.
  */
+
+import { TARGET_DEFAULTS } from '../../mysql/copy/session-variables.ts';
 import { serverError } from '../../mysql/sql/classify-errors.ts';
 import { quoteText } from '../../mysql/sql/quote.ts';
-import { TARGET_DEFAULTS } from '../../mysql/copy/session-variables.ts';
 import { hasKeyword, isComputed, readShape, type ShapedColumn } from '../base/table-shape.ts';
 import type { AddedColumn } from '../base/trace-table.ts';
 import { WORKSPACE, type Workspace } from '../base/workspace.ts';

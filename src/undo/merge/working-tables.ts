@@ -3,8 +3,9 @@
  * They all have that table's present columns. Its unique keys are not enforced in them, except for its
  * primary key in `live`. See changes.ts for the terms step, part and merge.
  */
-import { shownTable, type TableName } from '../../mysql/sql/catalog.ts';
+
 import { bytesOf } from '../../mysql/copy/raw-bytes-session.ts';
+import { shownTable, type TableName } from '../../mysql/sql/catalog.ts';
 import { indexOn } from '../base/column-sql.ts';
 import { CannotUndo, excludeAdvice } from '../base/session.ts';
 import {

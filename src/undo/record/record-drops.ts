@@ -1,12 +1,12 @@
 /** Records what TRUNCATE and the DROP statements are about to remove: definitions and rows. */
 import { isMissing, OWNERS } from '../../mysql/accounts/tenant-owners-table.ts';
+import { exactFloatDefaults } from '../../mysql/copy/copy-table-definitions.ts';
+import { bytesOf } from '../../mysql/copy/raw-bytes-session.ts';
+import { readStoredObjectsIn, type StoredObject } from '../../mysql/copy/read-stored-objects.ts';
 import { EVENT_FINGERPRINT, EVENT_RECORD, FIND_EVENT_RECORD } from '../../mysql/enabled-events-table-sql.ts';
 import { listTables, quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
 import { autoIncrementOf } from '../../mysql/sql/parse-show-create-table.ts';
 import { quoteName, quoteText } from '../../mysql/sql/quote.ts';
-import { exactFloatDefaults } from '../../mysql/copy/copy-table-definitions.ts';
-import { bytesOf } from '../../mysql/copy/raw-bytes-session.ts';
-import { readStoredObjectsIn, type StoredObject } from '../../mysql/copy/read-stored-objects.ts';
 import { of } from '../base/column-sql.ts';
 import { CannotUndo, excludeAdvice, type UndoSession } from '../base/session.ts';
 import {

@@ -3,9 +3,10 @@
  * not revert the contents of what they create, but renames it to make room for the old objects. So only the
  * names of the new objects are recorded.
  */
+
+import { readStoredObjectsIn, type StoredObject } from '../../mysql/copy/read-stored-objects.ts';
 import { quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
 import { quoteText } from '../../mysql/sql/quote.ts';
-import { readStoredObjectsIn, type StoredObject } from '../../mysql/copy/read-stored-objects.ts';
 import { describeChange, type Mistake, tableOf } from '../base/classify-mistakes.ts';
 import { CannotUndo } from '../base/session.ts';
 import { readShape } from '../base/table-shape.ts';

@@ -4,10 +4,10 @@
  * the log.
  */
 import type { RowEvent } from '../../mysql/binlog/read-row-events.ts';
-import { quoteTable } from '../../mysql/sql/catalog.ts';
-import { quoteName } from '../../mysql/sql/quote.ts';
 import { asCreated } from '../../mysql/copy/create-stored-objects.ts';
 import { readStoredObjectsIn } from '../../mysql/copy/read-stored-objects.ts';
+import { quoteTable } from '../../mysql/sql/catalog.ts';
+import { quoteName } from '../../mysql/sql/quote.ts';
 import { matches, of } from '../base/column-sql.ts';
 import { hasKeyword, type TableShape } from '../base/table-shape.ts';
 import { ID, WORKSPACE } from '../base/workspace.ts';

@@ -5,10 +5,10 @@
  */
 import type { UndoTable } from '../../api/undo.ts';
 import { isMissing } from '../../mysql/accounts/tenant-owners-table.ts';
-import { quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
-import { quoteText } from '../../mysql/sql/quote.ts';
 import type { Bytes } from '../../mysql/copy/raw-bytes-session.ts';
 import type { StoredObject } from '../../mysql/copy/read-stored-objects.ts';
+import { quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
+import { quoteText } from '../../mysql/sql/quote.ts';
 import { copiesOf, hasValues, indexOn, listOf, matches } from '../base/column-sql.ts';
 import { sql } from '../base/sql.ts';
 import {
