@@ -26,9 +26,13 @@ export interface SourcePosition {
   /** The newest transaction beyond `done` of which an event may have been sent. */
   readonly ahead?: KnownTransaction | undefined;
   readonly backfill?: BackfillPosition | undefined;
-  /** The tables whose rows had no events, each with the time in milliseconds until which the status says so. */
+  /**
+   * The tables whose rows had no events, each with the time in milliseconds until which the status says so.
+   */
   readonly unsent?: Readonly<Record<string, number>> | undefined;
-  /** The tables that are not selected, and whose writes in statement format the user has allowed to pass over. */
+  /**
+   * The tables that are not selected, and whose writes in statement format the user has allowed to pass over.
+   */
   readonly ignoredStatements?: readonly string[] | undefined;
   /** Legacy (data of 4e1b551): That release did not record this, so the present spec counts as the last. */
   readonly hidden?: HiddenRecord | undefined;

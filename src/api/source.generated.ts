@@ -14,10 +14,9 @@ mysql: {
 name: string
 }
 /**
- * The tables whose changes are sent, each as DATABASE.TABLE, or DATABASE.* for all tables of a database. A wildcard leaves out the working tables of undo, pt-online-schema-change and gh-ost.
- * 
- * @minItems 1
- * @maxItems 200
+ * The tables whose changes are sent, each as DATABASE.TABLE, or DATABASE.* for all tables of a database. A
+ * wildcard leaves out the working tables of undo, pt-online-schema-change and gh-ost.  @minItems 1 @maxItems
+ * 200
  */
 tables: string[]
 /**
@@ -27,15 +26,13 @@ tables: string[]
  */
 excludeTables?: string[]
 /**
- * The columns that are left out of all events, each as DATABASE.TABLE.COLUMN, or DATABASE.*.COLUMN for all tables of a database.
- * 
- * @maxItems 200
+ * The columns that are left out of all events, each as DATABASE.TABLE.COLUMN, or DATABASE.*.COLUMN for all
+ * tables of a database.  @maxItems 200
  */
 excludeColumns?: string[]
 /**
- * The only columns that are sent of the tables that they name, each as DATABASE.TABLE.COLUMN or DATABASE.*.COLUMN. A table without an entry keeps all columns.
- * 
- * @maxItems 200
+ * The only columns that are sent of the tables that they name, each as DATABASE.TABLE.COLUMN or
+ * DATABASE.*.COLUMN. A table without an entry keeps all columns.  @maxItems 200
  */
 includeColumns?: string[]
 /**
@@ -78,7 +75,8 @@ id: string
 tables?: string[]
 }
 /**
- * The number of pods. One sends the events, and another takes over within 20 s if its node is lost. Default: 1.
+ * The number of pods. One sends the events, and another takes over within 20 s if its node is lost. Default:
+ * 1.
  */
 replicas?: number
 /**
@@ -115,11 +113,13 @@ address?: string
  */
 uri?: string
 /**
- * The certificates in PEM of the authorities to trust for HTTPS. With them, a Kubernetes Service is reached over HTTPS. Default: those of the object's address, or else the public ones.
+ * The certificates in PEM of the authorities to trust for HTTPS. With them, a Kubernetes Service is reached
+ * over HTTPS. Default: those of the object's address, or else the public ones.
  */
 CACerts?: string
 /**
- * A Secret whose keys and values become headers of each request, such as Authorization. It needs the label `mysql.example.com/sink-headers: "true"`.
+ * A Secret whose keys and values become headers of each request, such as Authorization. It needs the label
+ * `mysql.example.com/sink-headers: "true"`.
  */
 headersFrom?: {
 /**

@@ -1,4 +1,6 @@
-/** Builds CloudEvents in the form in which they are posted. docs/reference/source-events.md describes them. */
+/**
+ * Builds CloudEvents in the form in which they are posted. docs/reference/source-events.md describes them.
+ */
 import { crc32 } from 'node:zlib';
 import { CloudEvent, HTTP } from 'cloudevents';
 import { eventSourceOf, SOURCE_EVENT_TYPES, type SourceSettings } from '../api/source.ts';
@@ -44,7 +46,9 @@ export const headerText = (text: string): string =>
 export const subjectOf = ({ database, table }: Names): string =>
   headerText(table === undefined ? database : `${database}.${table}`);
 
-/** `cause` is the transaction of a change, or the id of a backfill and the time at which it has read the row. */
+/**
+ * `cause` is the transaction of a change, or the id of a backfill and the time at which it has read the row.
+ */
 export function originOf(
   names: Names,
   cause: Transaction | { readonly backfill: string; readonly readAt: number },

@@ -1,4 +1,6 @@
-/** Takes the events of one connection to the log, from both changes and a backfill, and has them delivered. */
+/**
+ * Takes the events of one connection to the log, from both changes and a backfill, and has them delivered.
+ */
 import type { SourceSettings } from '../api/source.ts';
 import { EventBuilder, type EventKind, type Origin, type OutgoingEvent } from './build-events.ts';
 import { orderKeysOf } from './delivery/order-keys.ts';

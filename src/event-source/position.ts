@@ -55,7 +55,9 @@ export class Position {
     this.#partial = partial && { ...partial, events: new Map(Object.entries(partial.events)) };
   }
 
-  /** Returns the position at the present end of a server's log, which keeps what is still true of `former`. */
+  /**
+   * Returns the position at the present end of a server's log, which keeps what is still true of `former`.
+   */
   static after(executed: GtidSet, mysqlUid: string, former?: Position): Position {
     const { hidden, backfill, ignoredStatements } = former?.toJSON() ?? {};
     // The former exclusions end here, because none of their transactions will be sent.

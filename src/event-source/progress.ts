@@ -27,8 +27,8 @@ export class Progress {
   }
 
   /**
-   * Updates the lag and the state as the log is delivered. Connecting alone does not count as a success, because a
-   * damaged log fails at the same place after each reconnect.
+   * Updates the lag and the state as the log is delivered. Connecting alone does not count as a success,
+   * because a damaged log fails at the same place after each reconnect.
    */
   onStep(step: Step, position: Position): void {
     if (step.is === 'begin') {

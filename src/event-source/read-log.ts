@@ -5,16 +5,16 @@ import { dumpOn } from '../mysql/binlog/stream-events-from-member.ts';
 import { contains, EMPTY, type GtidSet, has, parseGtidSet, subtract, union } from '../mysql/gtid.ts';
 import type { Target } from '../mysql/sql/connect.ts';
 import type { Session } from '../mysql/sql/session.ts';
-import { Backfill, type BackfillOptions } from './backfill/backfill.ts';
-import { followUnsent } from './backfill/unsent-tables.ts';
 import { restored } from './choose-log.ts';
 import { RowDecoder } from './decode-rows.ts';
 import { committedChanges, type Step } from './log/committed-changes.ts';
 import type { Selection } from './log/selection.ts';
 import type { Outbox } from './outbox.ts';
 import { gtidOf, type Position } from './position.ts';
+import { Backfill, type BackfillOptions } from './send-backfill.ts';
 import { TransactionSender } from './send-transactions.ts';
 import { readCharsets, type ServerState } from './server.ts';
+import { followUnsent } from './unsent-tables.ts';
 
 /** The member to read from, and what to read there. */
 export interface LogChoice {

@@ -38,8 +38,8 @@ function startIn(record: Live<ConfigMap>): FollowerOptions['start'] {
 }
 
 /**
- * Throws TakenOver if another pod has recorded a position, and Retryable or Permanent if none can be read. One
- * of several pods waits for its next turn instead.
+ * Throws TakenOver if another pod has recorded a position, and Retryable or Permanent if none can be read.
+ * One of several pods waits for its next turn instead.
  */
 export async function runSource(options: RunOptions): Promise<void> {
   const { settings, api, log, signal, timing = TIMING } = options;

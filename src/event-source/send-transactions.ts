@@ -3,7 +3,6 @@ import type { SourceSettings } from '../api/source.ts';
 import type { Transaction } from '../mysql/binlog/gtid-event.ts';
 import type { RowChange } from '../mysql/binlog/row-images.ts';
 import { messageOf } from '../util/error-message.ts';
-import type { Backfill } from './backfill/backfill.ts';
 import { idPrefixOf, kindOfDdl, type Origin, originOf } from './build-events.ts';
 import { kindOf, type RowDecoder, rowsOf } from './decode-rows.ts';
 import type { Step } from './log/committed-changes.ts';
@@ -12,6 +11,7 @@ import type { Rename } from './log/renames.ts';
 import type { DdlEntry, Obstacle, RowsEntry } from './log/statement-entries.ts';
 import type { Outbox } from './outbox.ts';
 import { gtidOf, type Position } from './position.ts';
+import type { Backfill } from './send-backfill.ts';
 import { ConversionFailed } from './server.ts';
 import { ColumnsExposed, Stop, stopId } from './stop.ts';
 import type { DecodedRow } from './values/row-encoder.ts';
@@ -135,7 +135,9 @@ export class TransactionSender {
     await outbox.queue.drain();
   }
 
-  /** The position gets the new names only after the earlier events, which a restart may have to build again. */
+  /**
+   * The position gets the new names only after the earlier events, which a restart may have to build again.
+   */
   async #followRenames(transaction: Transaction, renames: readonly Rename[]): Promise<void> {
     const { position, outbox } = this.#options;
     const hidden = position.hidden.following(renames, transaction);

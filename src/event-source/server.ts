@@ -8,7 +8,7 @@ import { Session } from '../mysql/sql/session.ts';
 import { messageOf } from '../util/error-message.ts';
 import type { Charsets } from './values/text.ts';
 
-export const QUERY_TIMEOUT_MS = 15_000;
+const QUERY_TIMEOUT_MS = 15_000;
 
 export const logIn = (target: Target, signal: AbortSignal): Promise<Session> =>
   Session.open({ ...sessionOptionsOf(target, signal), isLimitPerStatement: true, timeout: QUERY_TIMEOUT_MS });

@@ -34,8 +34,8 @@ interface Scan {
 }
 
 /**
- * If the log does not reach back far enough, the position lacks purged transactions. The source then looks for
- * them on other members, or stops with LogPurged.
+ * If the log does not reach back far enough, the position lacks purged transactions. The source then looks
+ * for them on other members, or stops with LogPurged.
  */
 export async function startPosition(
   settings: SourceSettings,
@@ -86,7 +86,9 @@ async function scanLog(chunks: AsyncIterable<Buffer>, time: number): Promise<Sca
   return { earlier: earlier.set, renames, reachesBack: !isEmpty(earlier.set) || (begunAt ?? time) < time };
 }
 
-/** Returns when the first file of a dump was created, in microseconds and rounded up, once `head` shows that. */
+/**
+ * Returns when the first file of a dump was created, in microseconds and rounded up, once `head` shows that.
+ */
 function creationTimeIn(head: Buffer): number | undefined {
   for (let at = 0; at + HEADER <= head.length; at += Math.max(HEADER, head.readUInt32LE(at + LENGTH_AT)))
     if (head[at + TYPE_AT] === BOUNDARY_EVENTS.format) return (head.readUInt32LE(at) + 1) * 1_000_000;

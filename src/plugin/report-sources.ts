@@ -1,6 +1,6 @@
 /**
- * Collects the MysqlSources for `kubectl mysql report`. A sink's URL may have a token, its answer may repeat a
- * row, and the position of a backfill has a key, so all three are left out.
+ * Collects the MysqlSources for `kubectl mysql report`. A sink's URL may have a token, its answer may repeat
+ * a row, and the position of a backfill has a key, so all three are left out.
  */
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { LABEL } from '../api/object-names-labels-and-ports.ts';

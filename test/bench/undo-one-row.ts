@@ -1,4 +1,6 @@
-/** Measures `kubectl mysql undo` of one deleted row on a real cluster, without and with other data beside it. */
+/**
+ * Measures `kubectl mysql undo` of one deleted row on a real cluster, without and with other data beside it.
+ */
 import assert from 'node:assert/strict';
 import type { E2eTest } from '../e2e/support/e2e.ts';
 import { s3In } from '../e2e/support/s3.ts';

@@ -18,6 +18,7 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
   'event-source/values': 'mysql',
   'event-source/log': 'api mysql',
   'event-source/delivery': 'event-source/values',
+  'event-source/backfill': 'api mysql event-source/values event-source/log',
   'event-source': 'api kubernetes mysql runtime event-source/*',
 
   'pooler/protocol': '',

@@ -1,4 +1,6 @@
-/** Lets the pods that no volume ties to a node leave a lost node after ten seconds, instead of five minutes. */
+/**
+ * Lets the pods that no volume ties to a node leave a lost node after ten seconds, instead of five minutes.
+ */
 import type { Toleration } from 'kubernetes-types/core/v1.d.ts';
 import { listOf } from './job-affinity-and-metadata.ts';
 

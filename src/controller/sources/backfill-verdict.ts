@@ -6,7 +6,9 @@ import { type BackfillReport, reportIn } from '../../api/source-record.ts';
 import { selectAdvice } from './mysql-needs.ts';
 import { wakeAdvice } from './verdict.ts';
 
-/** Returns undefined if the source has no spec.backfill. `mysql` is undefined if the source can have no pod. */
+/**
+ * Returns undefined if the source has no spec.backfill. `mysql` is undefined if the source can have no pod.
+ */
 export function backfillVerdict(
   { spec }: MysqlSource,
   mysql: Mysql | undefined,

@@ -10,9 +10,9 @@ export const hasLostPod = (pods: readonly Pod[], now: Date): boolean =>
   pods.some(({ metadata }) => Date.parse(`${metadata?.deletionTimestamp}`) + LOST_AFTER_MS < now.getTime());
 
 /**
- * Returns the name of the pods' ServiceAccount. Linkerd gives no identity to an account with a dot, so a source
- * changes to one without a dot once Linkerd has injected its proxy. Other sources keep the usual name, to which
- * users' policies may refer.
+ * Returns the name of the pods' ServiceAccount. Linkerd gives no identity to an account with a dot, so a
+ * source changes to one without a dot once Linkerd has injected its proxy. Other sources keep the usual name,
+ * to which users' policies may refer.
  */
 export function accountOf(source: string, deployment: Deployment | undefined, pods: readonly Pod[]): string {
   const withoutDot = sourceObjectName(source).replace('.', '-');

@@ -2,9 +2,8 @@
 import type { SourceSettings } from '../../api/source.ts';
 import type { BackfillPosition } from '../../api/source-record.ts';
 import type { TableName } from '../../mysql/sql/catalog.ts';
-import type { TableRef } from '../log/renames.ts';
+import { nameOf, type TableRef } from '../log/renames.ts';
 import { Selection, splitTable } from '../log/selection.ts';
-import { nameOf } from './unsent-tables.ts';
 
 type Request = NonNullable<SourceSettings['backfill']>;
 

@@ -9,16 +9,15 @@ import {
   type Table,
   type TableName,
 } from '../../mysql/sql/catalog.ts';
-import type { Target } from '../../mysql/sql/connect.ts';
 import { quoteText } from '../../mysql/sql/quote.ts';
 import type { Session } from '../../mysql/sql/session.ts';
-import { logIn, QUERY_TIMEOUT_MS } from '../server.ts';
 import type { RowEncoder, Values } from '../values/row-encoder.ts';
 import { selectionOf } from '../values/selected-values.ts';
 
 /** The most bytes that one SELECT may return. The largest row that a source sends fits. */
 export const MAX_RANGE_BYTES = 9 * 2 ** 20;
-/** The longest wait for a metadata lock, or for transactions that are committing. Changes wait meanwhile. */
+const SELECT_TIMEOUT_MS = 15_000;
+/** The longest wait for transactions that are committing. No change is sent meanwhile. */
 const WAIT_SECONDS = 1;
 const NULL = 0xfb;
 /** The sizes of a value's length by its first byte, if that is not the length itself. */
@@ -36,18 +35,16 @@ export class TableReader {
     this.session = session;
   }
 
-  /** Throws unless the target is the server `uuid`, because the rows must match the log that is being read. */
-  static async open(target: Target, uuid: string, signal: AbortSignal): Promise<TableReader> {
-    const session = await logIn(target, signal);
-    const [[own] = []] = await session.query('SELECT @@server_uuid');
-    if (own === uuid) {
-      await session.query(
-        `SET lock_wait_timeout = ${WAIT_SECONDS}, max_execution_time = ${QUERY_TIMEOUT_MS}, character_set_results = binary`,
-      );
+  /** Throws unless the session is on the server `uuid`, whose log is being read, and closes it then. */
+  static async on(session: Session, uuid: string): Promise<TableReader> {
+    try {
+      if ((await session.value('SELECT @@server_uuid')) !== uuid) throw new Error('the primary has changed');
+      await session.query(`SET max_execution_time = ${SELECT_TIMEOUT_MS}, character_set_results = binary`);
       return new TableReader(session);
+    } catch (error) {
+      session.close();
+      throw error;
     }
-    session.close();
-    throw new Error('the primary has changed');
   }
 
   async list(databases: Iterable<string>): Promise<TableName[]> {
@@ -127,7 +124,9 @@ export class TableReader {
   }
 }
 
-/** Splits the row data of a text result set into rows of `width` values, each of which begins with its length. */
+/**
+ * Splits the row data of a text result set into rows of `width` values, each of which begins with its length.
+ */
 function* imagesIn(data: Buffer, width: number): Generator<(Buffer | null)[]> {
   for (let at = 0; at < data.length; ) {
     const image: (Buffer | null)[] = [];

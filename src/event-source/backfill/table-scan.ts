@@ -43,8 +43,8 @@ export class TableScan {
   }
 
   /**
-   * Reads the rows that follow the bound `after`. Returns undefined if they were too large, and a further call
-   * with a new reader tries fewer. Throws Unreadable.
+   * Reads the rows that follow the bound `after`. Returns undefined if they were too large, and a further
+   * call with a new reader tries fewer. Throws Unreadable.
    */
   async read(reader: TableReader, after: readonly string[] | undefined): Promise<ReadRange | undefined> {
     const { table } = this;

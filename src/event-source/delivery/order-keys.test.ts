@@ -3,7 +3,9 @@ import { test } from 'node:test';
 import { decodedRow, RowEncoder } from '../values/row-encoder.ts';
 import { orderKeysOf } from './order-keys.ts';
 
-/** Returns the keys of a change of a table whose only column is hidden, and is its key unless `key` is empty. */
+/**
+ * Returns the keys of a change of a table whose only column is hidden, and is its key unless `key` is empty.
+ */
 function keysOf(before: unknown, after: unknown, isCollated: boolean, key = [0]) {
   const column = { name: 'k', encoder: () => String, isCollated, isJson: false };
   const encoder = new RowEncoder({ columns: [column], key }, () => true);

@@ -8,6 +8,8 @@ export interface TableRef {
   readonly table: string;
 }
 
+export const nameOf = ({ database, table }: TableRef): string => `${database}.${table}`;
+
 export type Rename =
   | {
       readonly of: 'columns';

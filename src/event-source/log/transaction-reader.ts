@@ -40,7 +40,9 @@ const EVENT = {
 /** The flag of an event's header that lets a reader pass over the event if it does not know its type. */
 const IGNORABLE = { at: 17, bit: 0x80 } as const;
 const BOUNDARY_TYPES: ReadonlySet<number> = new Set(Object.values(BOUNDARY_EVENTS));
-/** The events that change nothing by themselves, which are all of `EVENT` but the end of an XA transaction. */
+/**
+ * The events that change nothing by themselves, which are all of `EVENT` but the end of an XA transaction.
+ */
 const WITHOUT_CHANGE: ReadonlySet<number> = new Set(
   Object.values(EVENT).filter((type) => type !== EVENT.xaPrepare),
 );

@@ -91,7 +91,10 @@ class Document {
   }
 }
 
-/** MySQL prints a DOUBLE without an exponent if that needs at most this many digits before or zeros after the point. */
+/**
+ * MySQL prints a DOUBLE without an exponent if that needs at most this many digits before or zeros after the
+ * point.
+ */
 const MAX_PLAIN_DIGITS = 15;
 
 /** Returns a DOUBLE as MySQL prints it in JSON. Source: `my_gcvt` in strings/dtoa.cc. */

@@ -1,4 +1,6 @@
-/** Measures a source and Debezium's engine in turn on one server, each with several numbers of open requests. */
+/**
+ * Measures a source and Debezium's engine in turn on one server, each with several numbers of open requests.
+ */
 import { serveCluster } from '../../../src/dev/fakes/serve-cluster.ts';
 import { Machine } from '../../mysqld/support/group.ts';
 import { prepareForSources } from '../../mysqld/support/source/rig.ts';

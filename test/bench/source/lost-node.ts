@@ -1,4 +1,7 @@
-/** Measures on a real cluster how long a sink gets no events after the node of a source's active pod loses power. */
+/**
+ * Measures on a real cluster how long a sink gets no events after the node of a source's active pod loses
+ * power.
+ */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { clientPod } from '../../e2e/support/client-pod.ts';

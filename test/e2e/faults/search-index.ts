@@ -1,4 +1,7 @@
-/** A document store for a test, which runs in a pod. It takes 100 ms for a write, and lists its documents at `/`. */
+/**
+ * A document store for a test, which runs in a pod. It takes 100 ms for a write, and lists its documents at
+ * `/`.
+ */
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';

@@ -1,4 +1,7 @@
-/** Runs sources against one standalone server: backfills, earlier starts, concurrent delivery and several pods. */
+/**
+ * Runs sources against one standalone server: backfills, earlier starts, concurrent delivery and several
+ * pods.
+ */
 import assert from 'node:assert/strict';
 import type { ServerResponse } from 'node:http';
 import { after, before, describe, test } from 'node:test';

@@ -1,4 +1,6 @@
-/** Plants a marker in excluded columns, changes the schema in many ways, and looks for it in every request. */
+/**
+ * Plants a marker in excluded columns, changes the schema in many ways, and looks for it in every request.
+ */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { formatGtidSet } from '../../../src/mysql/gtid.ts';

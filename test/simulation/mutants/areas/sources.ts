@@ -144,7 +144,7 @@ export const sources: readonly Guard[] = [
   {
     name: 'source-stale-read',
     against: "a backfill sends a row's old values after a change of it",
-    file: 'src/event-source/backfill/backfill.ts',
+    file: 'src/event-source/send-backfill.ts',
     find: 'held?.apply(row);',
     replace: 'void row;',
     killers: ofBackfills,
@@ -153,7 +153,7 @@ export const sources: readonly Guard[] = [
   {
     name: 'source-moved-row',
     against: 'a backfill misses a row whose key has moved behind its cursor',
-    file: 'src/event-source/backfill/backfill.ts',
+    file: 'src/event-source/send-backfill.ts',
     find: 'if (isMissed) this.repeat(table);',
     replace: '',
     killers: ofBackfills,

@@ -2,35 +2,41 @@
  * Sends the rows that exist, between the transactions of the log. For each range of a table's key:
  *
  * 1. The source stops reading the log between two transactions, and selects the range.
- * 2. It reads on, and applies each change to the selected rows too (held-rows.ts).
+ * 2. It reads on, and applies each change to the selected rows too (backfill/held-rows.ts).
  * 3. Once it has read every transaction that the SELECT may have seen, it puts the rows into the queue.
  *
  * The rows thus have exactly the values of their place among the changes, so that an old value never follows
  * a newer one. The position passes a range only after its last event, and a new connection selects it again.
  */
 import { randomBytes } from 'node:crypto';
-import type { SourceSettings } from '../../api/source.ts';
-import type { BackfillPosition } from '../../api/source-record.ts';
-import type { Transaction } from '../../mysql/binlog/gtid-event.ts';
-import { GtidSetBuilder } from '../../mysql/binlog/gtid-set-builder.ts';
-import { count, type GtidSet, has, subtract, union } from '../../mysql/gtid.ts';
-import type { Target } from '../../mysql/sql/connect.ts';
-import { originOf } from '../build-events.ts';
-import { encoderUnder } from '../decode-rows.ts';
-import type { Step } from '../log/committed-changes.ts';
-import type { TableRef } from '../log/renames.ts';
-import type { Selection } from '../log/selection.ts';
-import type { Outbox } from '../outbox.ts';
-import type { Position } from '../position.ts';
-import type { ServerState } from '../server.ts';
-import { ColumnsExposed } from '../stop.ts';
-import { type DecodedRow, decodedRow } from '../values/row-encoder.ts';
-import { layoutOfSelect } from '../values/selected-values.ts';
-import type { Charsets } from '../values/text.ts';
-import { afterRange, atNextTable, repeating, tablesOf, validCursor, withoutTable } from './cursor.ts';
-import { TableReader } from './table-reader.ts';
-import { type ReadRange, TableScan, Unreadable } from './table-scan.ts';
-import { nameOf } from './unsent-tables.ts';
+import type { SourceSettings } from '../api/source.ts';
+import type { BackfillPosition } from '../api/source-record.ts';
+import type { Transaction } from '../mysql/binlog/gtid-event.ts';
+import { GtidSetBuilder } from '../mysql/binlog/gtid-set-builder.ts';
+import { count, type GtidSet, has, subtract, union } from '../mysql/gtid.ts';
+import type { Target } from '../mysql/sql/connect.ts';
+import {
+  afterRange,
+  atNextTable,
+  repeating,
+  tablesOf,
+  validCursor,
+  withoutTable,
+} from './backfill/cursor.ts';
+import { TableReader } from './backfill/table-reader.ts';
+import { type ReadRange, TableScan, Unreadable } from './backfill/table-scan.ts';
+import { originOf } from './build-events.ts';
+import { encoderUnder } from './decode-rows.ts';
+import type { Step } from './log/committed-changes.ts';
+import { nameOf, type TableRef } from './log/renames.ts';
+import type { Selection } from './log/selection.ts';
+import type { Outbox } from './outbox.ts';
+import type { Position } from './position.ts';
+import { logIn, type ServerState } from './server.ts';
+import { ColumnsExposed } from './stop.ts';
+import { type DecodedRow, decodedRow } from './values/row-encoder.ts';
+import { layoutOfSelect } from './values/selected-values.ts';
+import type { Charsets } from './values/text.ts';
 
 type Request = NonNullable<SourceSettings['backfill']>;
 
@@ -41,7 +47,9 @@ export interface BackfillOptions {
   readonly state: ServerState;
   readonly charsets: Charsets;
   readonly outbox: Outbox;
-  /** Gets the error for which the backfill waits, and undefined once it goes on. Changes are sent meanwhile. */
+  /**
+   * Gets the error for which the backfill waits, and undefined once it goes on. Changes are sent meanwhile.
+   */
   readonly onTrouble: (error: unknown) => void;
   readonly retryMs: number;
   readonly signal: AbortSignal;
@@ -89,8 +97,9 @@ export class Backfill {
   }
 
   /**
-   * Returns the function that must get each change of a table, if that table is being read. `row` is undefined
-   * if it could not be decoded, and `isSent` is false if spec.excludeOperations leaves its event out.
+   * Returns the function that must get each change of a table, if that table is being read. `row` is
+   * undefined if it could not be decoded, and `isSent` is false if spec.excludeOperations leaves its event
+   * out.
    */
   readerOf(table: TableRef): ((row: DecodedRow | undefined, isSent: boolean) => void) | undefined {
     if (!this.#isCurrent(table)) return undefined;
@@ -144,7 +153,8 @@ export class Backfill {
   async #prepare(): Promise<boolean> {
     const { target, state, outbox, onTrouble, retryMs, signal } = this.#options;
     try {
-      if (!this.#reader?.session.isOpen) this.#reader = await TableReader.open(target, state.uuid, signal);
+      if (!this.#reader?.session.isOpen)
+        this.#reader = await TableReader.on(await logIn(target, signal), state.uuid);
       if (!this.#waiting) await this.#selectRange(this.#reader);
       return !this.#waiting || (await this.#findPlace(this.#reader, this.#waiting));
     } catch (error) {
@@ -192,7 +202,9 @@ export class Backfill {
     return new TableScan(table, encoderUnder(position.hidden.rulesFor(), ref, layout));
   }
 
-  /** Finds out which transactions must be read before the range is sent. Resolves with false if it cannot yet. */
+  /**
+   * Finds out which transactions must be read before the range is sent. Resolves with false if it cannot yet.
+   */
   async #findPlace(reader: TableReader, waiting: WaitingRange): Promise<boolean> {
     const executed = await reader.executedAfter(waiting.committing);
     if (!executed) {

@@ -2,13 +2,11 @@
  * Notes the selected tables that have got rows without events, so that the status can say how to send them.
  * An undo of DROP TABLE, for example, fills a working table, and then gives it the old name.
  */
-import type { Rename, TableRef } from '../log/renames.ts';
-import type { Selection } from '../log/selection.ts';
-import { isUndoTable, isWorkingTable } from '../log/working-tables.ts';
-import type { Position } from '../position.ts';
-import type { Backfill } from './backfill.ts';
-
-export const nameOf = ({ database, table }: TableRef): string => `${database}.${table}`;
+import { nameOf, type Rename, type TableRef } from './log/renames.ts';
+import type { Selection } from './log/selection.ts';
+import { isUndoTable, isWorkingTable } from './log/working-tables.ts';
+import type { Position } from './position.ts';
+import type { Backfill } from './send-backfill.ts';
 
 interface Context {
   readonly position: Position;
