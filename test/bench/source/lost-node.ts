@@ -11,7 +11,7 @@ import { nodeNames, onlyOn } from '../../e2e/support/nodes.ts';
 import { realMysql } from '../../e2e/support/samples.ts';
 import { power } from '../../e2e/support/tools.ts';
 import { workloadOn } from '../../e2e/support/workload.ts';
-import { FOR_SOURCES } from '../endurance-events.ts';
+import { PREPARED } from '../../support/sources.ts';
 
 /** The sources by their names, with their numbers of pods. They lose their node together. */
 const REPLICAS = { single: 1, pair: 2 };
@@ -19,7 +19,7 @@ const REPLICAS = { single: 1, pair: 2 };
 export async function costOfLostNode(at: E2eTest, _rounds: number, tell: (text: string) => void) {
   const [first = '', second = assert.fail('this needs two nodes')] = await nodeNames();
   await using _ = await onlyOn([first]);
-  await at.apply(realMysql('m', { size: 1, ...FOR_SOURCES }));
+  await at.apply(realMysql('m', { size: 1, ...PREPARED }));
   await at.until('m', 'Healthy', 300);
   const application = await workloadOn(at, 'm');
   await application.start();
