@@ -34,6 +34,11 @@ export interface SourcePosition {
    * The tables that are not selected, and whose writes in statement format the user has allowed to pass over.
    */
   readonly ignoredStatements?: readonly string[] | undefined;
+  /**
+   * The ids of the last events that the user has given up. One may come again after the annotation has
+   * changed.
+   */
+  readonly skipped?: readonly string[] | undefined;
   /** Legacy (data of 4e1b551): That release did not record this, so the present spec counts as the last. */
   readonly hidden?: HiddenRecord | undefined;
 }
@@ -93,6 +98,8 @@ export interface HiddenRecord {
   readonly former?: readonly (Exclusions & { readonly until: string })[];
   /** The columns that hold hidden values under a name which the spec lacks, by `DATABASE.TABLE`. */
   readonly renamed?: Readonly<Record<string, ColumnMask>>;
+  /** The GTID set of the transactions whose DROP TABLE removes nothing from `renamed`. */
+  readonly keptUntil?: string | undefined;
 }
 
 /** A transaction of which only the first events have been delivered. */

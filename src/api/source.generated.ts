@@ -133,7 +133,8 @@ name: string
  */
 ceOverrides?: {
 /**
- * Extension attributes to add. A name has up to 20 lower-case letters and digits, and is none of the standard attributes.
+ * Extension attributes to add. A name has up to 20 lower-case letters and digits, and is none of the standard
+ * attributes.
  */
 extensions?: {
 [k: string]: string
@@ -152,7 +153,8 @@ concurrency?: number
  */
 orderBy?: ("Row" | "Table")
 /**
- * How often an event is sent again after a timeout, a network error, or the status 404, 408, 409, 429 or 5xx. Default: without limit.
+ * How often an event is sent again after a timeout, a network error, or the status 404, 408, 409, 429 or 5xx.
+ * Default: without limit.
  */
 retry?: number
 /**
@@ -168,7 +170,8 @@ backoffDelay?: string
  */
 timeout?: string
 /**
- * Gets the events that the sink has refused, or whose retries are used up. Without it, such an event stops the source.
+ * Gets the events that the sink has refused, or whose retries are used up. Without it, such an event stops
+ * the source.
  */
 deadLetterSink?: {
 /**
@@ -201,11 +204,13 @@ address?: string
  */
 uri?: string
 /**
- * The certificates in PEM of the authorities to trust for HTTPS. With them, a Kubernetes Service is reached over HTTPS. Default: those of the object's address, or else the public ones.
+ * The certificates in PEM of the authorities to trust for HTTPS. With them, a Kubernetes Service is reached
+ * over HTTPS. Default: those of the object's address, or else the public ones.
  */
 CACerts?: string
 /**
- * A Secret whose keys and values become headers of each request, such as Authorization. It needs the label `mysql.example.com/sink-headers: "true"`.
+ * A Secret whose keys and values become headers of each request, such as Authorization. It needs the label
+ * `mysql.example.com/sink-headers: "true"`.
  */
 headersFrom?: {
 /**
@@ -218,7 +223,8 @@ name: string
 }
 
 /**
- * Observed state of the source. Written by the operator only. Fields marked Internal are its bookkeeping, which your scripts and tools should not read.
+ * Observed state of the source. Written by the operator only. Fields marked Internal are its bookkeeping,
+ * which your scripts and tools should not read.
  */
 export interface MysqlSourceStatus {
 /**

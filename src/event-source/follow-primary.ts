@@ -23,9 +23,9 @@ import { Outbox } from './outbox.ts';
 import { Position } from './position.ts';
 import { Progress } from './progress.ts';
 import { type LogChoice, readLog } from './read-log.ts';
+import { hiddenUnder, startPosition } from './scan-backlog.ts';
 import { logIn, readServerState, type ServerState } from './server.ts';
 import type { PodSettings } from './settings-from-env.ts';
-import { startPosition } from './start-position.ts';
 import { Stop, skipCommand } from './stop.ts';
 import { WatchedSink } from './watch-sink.ts';
 
@@ -84,6 +84,7 @@ export class PrimaryFollower {
     this.#isSaved = this.position !== undefined;
     this.#sink = new WatchedSink({
       ...{ settings, health, progress: this.#progress, patienceMs: timing.patienceMs },
+      allowsSkip: (id) => this.position?.allowsSkip(id, settings.skip) === true,
       // A dump that is not read would keep the member from purging its log for as long as the sink fails.
       onLastingFailure: () => this.#queue?.isAwaited && this.#attempt.abort(),
     });
@@ -185,7 +186,7 @@ export class PrimaryFollower {
     if (broken) [this.position, this.#isSaved] = [broken.next, false];
     if (!contains(state.executed, this.position.known))
       throw new PrimaryBehind('the primary has not applied all transactions that the source has read');
-    const hidden = this.position.hidden.under(settings, state.executed);
+    const hidden = await hiddenUnder(settings, this.position, state, primary, this.#attempt.signal);
     this.#isSaved &&= hidden === this.position.hidden;
     this.position.hidden = hidden;
     if (!this.#isSaved) await save();

@@ -117,13 +117,19 @@ export class Health {
     const id = stopId(backfill?.id ?? '', ...tables);
     // spec.backfill.tables cannot hold every name.
     const named = isFull || tables.some((name) => /[*`]/.test(name)) ? undefined : tables;
+    const running = this.#settings.backfill?.id;
+    // A new id would end the backfill that is running.
+    const advice =
+      running && !(backfill?.id === running && backfill.isDone)
+        ? `If the backfill ${running} does not send them, start another one after it.`
+        : `To send them, run: ${backfillCommand(this.#settings, id, named)}`;
     return [
       ...(hidden.recordAt(done).former
         ? ['The changes from before the last edit of the exclusions still lack what was excluded then.']
         : []),
       ...(tables.length > 0
         ? [
-            `The rows of ${tables.join(', ')}${isFull ? ' and perhaps other tables' : ''} came by a rename, as after an undo, and so had no events. To send them, run: ${backfillCommand(this.#settings, id, named)}`,
+            `The rows of ${tables.join(', ')}${isFull ? ' and perhaps other tables' : ''} came by a rename, as after an undo, and so had no events. ${advice}`,
           ]
         : []),
     ];

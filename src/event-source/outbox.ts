@@ -71,10 +71,11 @@ export class Outbox {
 
   /** An event that may be skipped has still been sent once more, because the sink may have been mended. */
   #stopUnlessSkipped(event: OutgoingEvent, why: string): void {
-    const { settings, onSkipped } = this.#options;
+    const { settings, position, onSkipped } = this.#options;
     const message = `The event ${event.id} was not delivered: ${why}.`;
     const id = stopId(event.identity);
-    if (settings.skip === id || settings.skip === failingId(event)) return onSkipped(message);
+    if ([id, failingId(event)].some((one) => position.allowsSkip(one, settings.skip)))
+      return onSkipped(message);
     const skipping = 'To send it again, and to leave it out if it is refused again';
     throw new Stop('EventRejected', id, message, skipping);
   }

@@ -23,6 +23,8 @@ const contradict = (known: KnownTransaction | undefined, met: KnownTransaction):
 
 const NO_EXCLUSIONS = { excludeTables: [], excludeColumns: [], includeColumns: [] };
 
+const MAX_SKIPPED = 200;
+
 type PartialTransaction = KnownTransaction & { readonly events: Map<string, number>; isSkipped?: boolean };
 
 export class Position {
@@ -33,6 +35,7 @@ export class Position {
   backfill: BackfillPosition | undefined;
   readonly unsent: UnsentNotes;
   readonly ignoredStatements: string[];
+  #skipped: readonly string[];
   #ahead: KnownTransaction | undefined;
   /** False until this process has read the transaction `#ahead`, which an earlier one has recorded. */
   #isAheadRead = false;
@@ -45,6 +48,7 @@ export class Position {
   constructor(saved: SourcePosition) {
     const { mysqlUid, timeline, done, last, partial, hidden } = saved;
     [this.backfill, this.#ahead] = [saved.backfill, saved.ahead];
+    this.#skipped = saved.skipped ?? [];
     this.unsent = new UnsentNotes(saved.unsent);
     this.ignoredStatements = [...(saved.ignoredStatements ?? [])];
     this.mysqlUid = mysqlUid;
@@ -101,6 +105,13 @@ export class Position {
     this.#partialOf(transaction).events.set(table, number);
   }
 
+  /** True if the annotation `skip` gives up the event with this id for a skip, or has done so before. */
+  allowsSkip(id: string, skip: string | undefined): boolean {
+    if (id === skip && !this.#skipped.includes(id))
+      this.#skipped = [...this.#skipped, id].slice(-MAX_SKIPPED);
+    return this.#skipped.includes(id);
+  }
+
   /** Records the user's skip of what cannot be sent, because a later stop replaces the annotation. */
   skipUndecodable(transaction: Transaction): void {
     this.#partialOf(transaction).isSkipped = true;
@@ -152,6 +163,7 @@ export class Position {
     return {
       ...{ mysqlUid, timeline, done: formatGtidSet(done), last, partial, ahead: this.#ahead },
       ...{ hidden: this.hidden.recordAt(done), backfill, unsent: this.unsent.toJSON() },
+      ...(this.#skipped.length > 0 && { skipped: this.#skipped }),
       ...(ignoredStatements.length > 0 && { ignoredStatements }),
     };
   }

@@ -24,7 +24,7 @@ import {
   withoutTable,
 } from './backfill/cursor.ts';
 import { TableReader } from './backfill/table-reader.ts';
-import { type ReadRange, TableScan, Unreadable } from './backfill/table-scan.ts';
+import { columnsOfBound, mayMove, type ReadRange, TableScan, Unreadable } from './backfill/table-scan.ts';
 import { originOf } from './build-events.ts';
 import { encoderUnder } from './decode-rows.ts';
 import type { Step } from './log/committed-changes.ts';
@@ -103,12 +103,13 @@ export class Backfill {
    */
   readerOf(table: TableRef): ((row: DecodedRow | undefined, isSent: boolean) => void) | undefined {
     if (!this.#isCurrent(table)) return undefined;
+    const bound = columnsOfBound(this.#scan?.boundType ?? this.#cursor.table?.boundType);
     return (row, isSent) => {
       const held = this.#waiting?.held;
       if (row && `${row.encoder.names}` === `${held?.encoder.names}`) held?.apply(row);
       else this.#waiting = undefined;
-      // A new key can move a row into a range that was read already. A whole event makes up for that.
-      const isMissed = row?.formerKey !== undefined && !(isSent && row.encoder.isWhole(row.after ?? []));
+      // An update can move a row into a range that was read already. A whole event makes up for that.
+      const isMissed = row && mayMove(row, bound) && !(isSent && row.encoder.isWhole(row.after ?? []));
       if (isMissed) this.repeat(table);
     };
   }

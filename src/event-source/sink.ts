@@ -6,9 +6,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { SourceSettings } from '../api/source.ts';
 import type { OutgoingEvent } from './build-events.ts';
 import { type Destination, Endpoint, type Failure } from './endpoint.ts';
-import { failingId } from './stop.ts';
 
-export interface SinkSettings extends Pick<SourceSettings, 'retries' | 'backoff' | 'timeoutMs' | 'skip'> {
+export interface SinkSettings extends Pick<SourceSettings, 'retries' | 'backoff' | 'timeoutMs'> {
   readonly sink: Destination;
   readonly deadLetterSink?: Destination | undefined;
 }
@@ -17,6 +16,8 @@ export interface SinkObserver {
   /** Called before each retry, with the time since the event's first attempt. */
   onRetry(event: OutgoingEvent, failure: Failure, failingMs: number): void;
   onDeadLetter(why: string): void;
+  /** True if the user has given up the retries of this event. */
+  isGivenUp?(event: OutgoingEvent): boolean;
 }
 
 /** Its signal ends the waits between an event's attempts, but never a request. */
@@ -66,11 +67,12 @@ export class Sink {
     attempts: Attempts,
     retries = Number.POSITIVE_INFINITY,
   ): Promise<Failure | undefined> {
-    const { timeoutMs, backoff, skip } = this.#settings;
+    const { timeoutMs, backoff } = this.#settings;
     const began = performance.now();
     for (let retry = 1; ; retry += 1) {
       const failure = await endpoint.post(event, timeoutMs);
-      if (!failure || !mayRetry(failure) || retry > retries || skip === failingId(event)) return failure;
+      if (!failure || !mayRetry(failure) || retry > retries || this.#observer.isGivenUp?.(event))
+        return failure;
       this.#observer.onRetry(event, failure, performance.now() - began);
       const factor = backoff.policy === 'linear' ? retry : 2 ** Math.min(retry - 1, 30);
       const wait = Math.max(Math.min(backoff.delayMs * factor, MAX_BACKOFF_MS), backoff.delayMs);

@@ -15,6 +15,7 @@ export interface WatchOptions {
   readonly patienceMs: number;
   /** Called at each retry from then on. */
   readonly onLastingFailure: () => void;
+  readonly allowsSkip: (id: string) => boolean;
 }
 
 export class WatchedSink {
@@ -30,6 +31,7 @@ export class WatchedSink {
     this.#options = options;
     this.#sink = new Sink(options.settings, {
       onRetry: (event, failure, failingMs) => this.#onRetry(event, failure, failingMs),
+      isGivenUp: (event) => options.allowsSkip(failingId(event)),
       onDeadLetter: (why) => options.health.onDeadLetter(why),
     });
   }

@@ -9,8 +9,8 @@ import { CommandError, type Kubectl } from './client/kubectl.ts';
 import { listed, sourcesOf } from './production-check-inputs.ts';
 
 const LEFT_OUT = '[left out]';
-/** Matches the query of a URL, and what a message quotes from the answer of a sink. */
-const QUERY = /(?<=(?:^|\s)(?:https?:\/)?\/[^\s?]*\?)\S+/g;
+/** Matches the path and the query of a URL, and what a message quotes from the answer of a sink. */
+const AFTER_HOST = /(?<=https?:\/\/[^\s/?]+[/?])\S+/g;
 const ANSWER = /(?<= the (?:text|Location) )"(?:[^"\\]|\\.)*"?/g;
 
 /** Returns a text that may be shared. JSON in it is redacted value by value, at any depth. */
@@ -19,12 +19,12 @@ export function withoutSinkData(text: string, indent?: number): string {
     if (!/^[[{]/.test(text)) throw new SyntaxError();
     const redacting = (key: string, value: unknown): unknown => {
       if (key === 'after') return LEFT_OUT;
-      if (key === 'uri') return String(value).replace(/\?.*/s, `?${LEFT_OUT}`);
+      if (key === 'uri' && !/^https?:/.test(`${value}`)) return LEFT_OUT;
       return typeof value === 'string' ? withoutSinkData(value) : value;
     };
     return JSON.stringify(JSON.parse(text), redacting, indent);
   } catch {
-    return text.replace(ANSWER, LEFT_OUT).replace(QUERY, LEFT_OUT);
+    return text.replace(ANSWER, LEFT_OUT).replace(AFTER_HOST, LEFT_OUT);
   }
 }
 

@@ -22,7 +22,7 @@ test('a user who may not read Secrets still gets a support report', async () => 
 test("a support report has a Mysql's sources, but no token of a sink's URL, no answer of a sink and no key of a backfill", async () => {
   const message =
     'The event was not delivered: the sink answers 400 with the text "bad \\"PRIVATE\\" row". To send it again';
-  const url = 'https://sink.test/in?token=PRIVATE';
+  const url = 'https://sink.test/PRIVATE?token=PRIVATE';
   const source = (name: string, mysql: string) => ({
     metadata: { name },
     spec: { mysql: { name: mysql }, sink: { uri: 'in?token=PRIVATE' } },
@@ -49,7 +49,7 @@ test("a support report has a Mysql's sources, but no token of a sink's URL, no a
   } as unknown as Kubectl;
   const files = await collectSupportReport(kubectl, 'db');
   assert.doesNotMatch(JSON.stringify(files), /PRIVATE/);
-  assert.match(files['mysqlsources.json'] ?? '', /https:\/\/sink.test\/in\?\[left out\]/);
+  assert.match(files['mysqlsources.json'] ?? '', /https:\/\/sink.test\/\[left out\]/);
   assert.match(
     files['logs/orders.mysqlsource-1.txt'] ?? '',
     /answers 400 with the text \[left out\]\. To send/,

@@ -39,7 +39,9 @@ export class TableReader {
   static async on(session: Session, uuid: string): Promise<TableReader> {
     try {
       if ((await session.value('SELECT @@server_uuid')) !== uuid) throw new Error('the primary has changed');
-      await session.query(`SET max_execution_time = ${SELECT_TIMEOUT_MS}, character_set_results = binary`);
+      await session.query(
+        `SET max_execution_time = ${SELECT_TIMEOUT_MS}, sql_mode = 'ALLOW_INVALID_DATES', character_set_results = binary`,
+      );
       return new TableReader(session);
     } catch (error) {
       session.close();

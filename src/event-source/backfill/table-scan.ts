@@ -1,7 +1,7 @@
 /** Reads one table for a backfill, a range of its key at a time. */
 import { presentRange, type Range, rangeOf, ranges } from '../../mysql/checksum/split-key-ranges.ts';
 import { quoteName } from '../../mysql/sql/quote.ts';
-import type { RowEncoder } from '../values/row-encoder.ts';
+import type { DecodedRow, RowEncoder } from '../values/row-encoder.ts';
 import { HeldRows } from './held-rows.ts';
 import { type KeyedTable, MAX_RANGE_BYTES, type TableReader } from './table-reader.ts';
 
@@ -19,6 +19,27 @@ export interface ReadRange {
   /** The range's upper bound, or undefined if it is the table's last range. */
   readonly upTo: readonly string[] | undefined;
 }
+
+/** Returns the names of the columns that a `boundType` describes. */
+export const columnsOfBound = (boundType = '[]'): string[] =>
+  JSON.parse(boundType).map(([name]: string[]) => name);
+
+/**
+ * True if a change may give a row another key, or other values in the columns `bound`. Those differ from the
+ * key if the table is split by another unique index, and a hidden one is then not decoded.
+ */
+export const mayMove = (
+  { encoder, before, after, formerKey }: DecodedRow,
+  bound: readonly string[],
+): boolean =>
+  formerKey !== undefined ||
+  (before !== undefined &&
+    after !== undefined &&
+    bound
+      .map((name) => encoder.names.indexOf(name))
+      .some(
+        (place) => !encoder.needs(place) || (after[place] !== undefined && after[place] !== before[place]),
+      ));
 
 export class TableScan {
   readonly table: KeyedTable;

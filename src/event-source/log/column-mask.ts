@@ -32,11 +32,11 @@ export function beyond(mask: ColumnMask, other: ColumnMask): ColumnMask | undefi
   return excluded.length > 0 ? { excluded } : undefined;
 }
 
-/** Returns the columns of the entries that apply to a table, or to any table if `table` is undefined. */
-function columnsFor(entries: readonly string[], database: string, table: string | undefined): string[] {
+/** Returns the columns of the entries that apply to a table. */
+function columnsFor(entries: readonly string[], database: string, table: string): string[] {
   return entries.flatMap((entry) => {
     const [ownDatabase, ownTable, column] = splitColumn(entry.toLowerCase());
-    const isForTable = table === undefined || ownTable === '*' || ownTable === table.toLowerCase();
+    const isForTable = ownTable === '*' || ownTable === table.toLowerCase();
     return ownDatabase === database.toLowerCase() && isForTable ? column : [];
   });
 }
@@ -54,13 +54,14 @@ export function maskOfTable(exclusions: Exclusions, database: string, table: str
 }
 
 /**
- * Returns the mask for rows that may come from any table of a database. A list of allowed columns does not
- * tell the names of the hidden ones, so it hides everything here.
+ * Returns the mask for a new table whose rows may come from any other. Only excludeColumns has the names of
+ * what it hides, so the other lists hide the whole table. They do so only if it `isSent`, because
+ * applications also rebuild their tables that way, under a name that is not selected.
  */
-export const maskOfDatabase = (
-  { includeColumns, excludeColumns }: Exclusions,
-  database: string,
-): ColumnMask =>
-  columnsFor(includeColumns, database, undefined).length > 0
-    ? FULL_MASK
-    : { excluded: columnsFor(excludeColumns, database, undefined) };
+export function maskOfAnyTable(
+  { excludeTables, excludeColumns, includeColumns }: Exclusions,
+  isSent: boolean,
+): ColumnMask {
+  if (isSent && excludeTables.length + includeColumns.length > 0) return FULL_MASK;
+  return { excluded: [...new Set(excludeColumns.map((entry) => splitColumn(entry.toLowerCase())[2]))] };
+}

@@ -5,16 +5,17 @@ import type { Exclusions } from '../../api/source-record.ts';
 import { EMPTY, parseGtidSet } from '../../mysql/gtid.ts';
 import { hides } from './column-mask.ts';
 import { HiddenColumns } from './hidden-columns.ts';
-import { renamesIn, reversed } from './renames.ts';
+import { renamesIn } from './renames.ts';
 import { Selection } from './selection.ts';
 
 const NONE = { excludeTables: [], excludeColumns: [], includeColumns: [] };
 const SECRET = { ...NONE, excludeColumns: ['shop.c.secret'] };
 const ALLOWED = { ...NONE, includeColumns: ['shop.c.id', 'shop.c.name'] };
+const SHOP = new Selection({ tables: ['shop.*'], excludeTables: [] }, false);
 const COLUMNS = ['id', 'name', 'secret', 'other'];
 
 const renamesOf = (statements: readonly string[]) =>
-  statements.flatMap((text) => renamesIn(rawStatement(text), changesOf(text)));
+  statements.flatMap((text) => renamesIn(rawStatement(text), changesOf(text), SHOP));
 const after = (exclusions: Exclusions, ...statements: string[]) =>
   new HiddenColumns({ exclusions }).following(renamesOf(statements));
 const exposedIn = (hidden: HiddenColumns, table: string) =>
@@ -47,6 +48,30 @@ test('a hidden column is followed through renames and copies of itself and of it
     [{ ...NONE, excludeColumns: ['shop.*.secret'] }, ['RENAME TABLE c TO d'], 'd', ''],
     [ALLOWED, ['ALTER TABLE c RENAME COLUMN secret TO other'], 'c', ''],
     [ALLOWED, ['ALTER TABLE c DROP name, RENAME COLUMN secret TO name'], 'c', 'name'],
+    [
+      SECRET,
+      ['ALTER TABLE c CHANGE secret other TEXT', 'DROP TABLE c', 'RENAME TABLE _undo_103d7c0f_1 TO c'],
+      'c',
+      'other',
+    ],
+    [
+      { ...NONE, excludeColumns: ['x.c.secret'] },
+      ['CREATE TABLE d (secret TEXT) START TRANSACTION'],
+      'd',
+      'secret',
+    ],
+    [
+      { ...NONE, excludeTables: ['shop.c'] },
+      ['CREATE TABLE d (id INT) START TRANSACTION'],
+      'd',
+      COLUMNS.join(' '),
+    ],
+    [
+      ALLOWED,
+      ['CREATE TABLE _c_new (id INT) START TRANSACTION', 'RENAME TABLE c TO _c_old, _c_new TO c'],
+      'c',
+      '',
+    ],
     [ALLOWED, ['RENAME TABLE c TO d'], 'd', 'secret other'],
     [{ ...NONE, excludeTables: ['shop.c'] }, ['RENAME TABLE c TO d'], 'd', COLUMNS.join(' ')],
   ] as const) {
@@ -65,8 +90,22 @@ test('a renamed column is no longer exposed once the spec hides it, or the user 
 });
 
 test("the names that today's hidden columns had earlier follow from the DDL in reverse", () => {
-  const ddl = renamesOf(['ALTER TABLE b RENAME COLUMN other TO secret', 'RENAME TABLE b TO c']);
-  assert.equal(exposedIn(after(SECRET).following(reversed(ddl)), 'b'), 'secret other');
+  const executed = parseGtidSet(`${UUID}:1-5`);
+  const before = (...statements: string[]) => after(SECRET).withEarlierNames(renamesOf(statements), executed);
+  const renamed = before('ALTER TABLE b RENAME COLUMN other TO secret', 'RENAME TABLE b TO c');
+  const droppedIn = (number: number) =>
+    renamed.following(renamesOf(['DROP TABLE IF EXISTS b']), {
+      source: UUID,
+      number,
+      committedAt: 0,
+      origin: 1,
+    });
+  assert.deepEqual([exposedIn(droppedIn(1), 'b'), exposedIn(droppedIn(6), 'b')], ['secret other', '']);
+  const online = before(
+    'ALTER TABLE _c_new CHANGE other secret TEXT',
+    'RENAME TABLE c TO _c_old, _c_new TO c',
+  );
+  assert.equal(exposedIn(online, 'c'), 'other');
 });
 
 test('exclusions that an edit has removed still hide the changes from before that edit, and no later ones', () => {

@@ -10,12 +10,12 @@ import {
   combined,
   excludesTable,
   hides,
-  maskOfDatabase,
+  maskOfAnyTable,
   maskOfTable,
   OPEN_MASK,
 } from './column-mask.ts';
-import type { Rename, TableRef } from './renames.ts';
-import { originalsOf } from './working-tables.ts';
+import { type Rename, reversed, type TableRef } from './renames.ts';
+import { isWorkingTable, originalsOf } from './working-tables.ts';
 
 const keyOf = ({ database, table }: TableRef): string => `${database}.${table}`.toLowerCase();
 
@@ -94,6 +94,11 @@ export class HiddenColumns {
     return rules;
   }
 
+  /** True if these exclusions may hide something that those of `other` do not. */
+  hidesMoreThan(other: HiddenColumns): boolean {
+    return mayUncover(this.#record.exclusions, other.#record.exclusions);
+  }
+
   /**
    * Returns the state after DDL, or this object if that has changed nothing. An old name stays hidden too, so
    * that following the same statement again after a restart loses nothing.
@@ -101,24 +106,52 @@ export class HiddenColumns {
   following(renames: readonly Rename[], transaction?: Transaction): HiddenColumns {
     const rules = this.rulesFor(transaction);
     const renamed = new Map(this.#renamed);
-    const own = (table: TableRef): ColumnMask =>
-      combined(rules.maskOf(table), renamed.get(keyOf(table)) ?? OPEN_MASK);
     // An online schema change alters a working copy, and then gives it the original's name.
+    const withOriginals = (ref: TableRef): TableRef[] => [
+      ref,
+      ...originalsOf(ref.table).map((table) => ({ ...ref, table })),
+    ];
     const hiddenIn = (ref: TableRef): ColumnMask =>
-      combined(own(ref), ...originalsOf(ref.table).map((table) => own({ ...ref, table })));
-    const hide = (table: TableRef, mask: ColumnMask): unknown =>
-      renamed.set(keyOf(table), combined(renamed.get(keyOf(table)) ?? OPEN_MASK, mask));
+      combined(
+        ...withOriginals(ref).flatMap((one) => [rules.maskOf(one), renamed.get(keyOf(one)) ?? OPEN_MASK]),
+      );
+    const hide = (mask: ColumnMask, ...tables: TableRef[]): void => {
+      for (const key of tables.map(keyOf)) renamed.set(key, combined(renamed.get(key) ?? OPEN_MASK, mask));
+    };
     for (const rename of renames)
-      if (rename.of === 'dropped') renamed.delete(keyOf(rename.table));
-      else if (rename.of === 'columns') {
+      if (rename.of === 'columns') {
         const mask = hiddenIn(rename.table);
-        const hidden = rename.columns.filter(({ from }) => hides(mask, from));
-        hide(rename.table, { excluded: hidden.map(({ to }) => to.toLowerCase()) });
-      } else {
-        const { from, to } = rename;
-        hide(to, from ? hiddenIn(from) : maskOfDatabase(this.#record.exclusions, to.database));
-      }
+        const excluded = rename.columns
+          .filter(({ from }) => hides(mask, from))
+          .map(({ to }) => to.toLowerCase());
+        hide({ excluded }, ...withOriginals(rename.table));
+      } else if (rename.of === 'table' || rename.of === 'copy') hide(hiddenIn(rename.from), rename.to);
+      else if (rename.of === 'selected')
+        hide(maskOfAnyTable(this.#record.exclusions, rename.isSent), rename.to);
+      else if (this.#mayForget(rename.table, transaction)) renamed.delete(keyOf(rename.table));
     return this.#with(this.#record, renamed);
+  }
+
+  /**
+   * Returns the state that also hides the names which today's hidden columns had before these renames. They
+   * are all the renames that the source has yet to read, up to the transactions `executed`.
+   */
+  withEarlierNames(renames: readonly Rename[], executed: GtidSet): HiddenColumns {
+    const next = this.following(reversed(renames));
+    return next === this
+      ? this
+      : next.#with({ ...next.#record, keptUntil: formatGtidSet(executed) }, next.#renamed);
+  }
+
+  /**
+   * A dropped table can come back by an undo, and one with an earlier name is created only later in the log.
+   */
+  #mayForget({ database, table }: TableRef, transaction: Transaction | undefined): boolean {
+    const { exclusions, keptUntil = '' } = this.#record;
+    const isEarlier = transaction && has(parseGtidSet(keptUntil), transaction.source, transaction.number);
+    return (
+      !isEarlier && (isWorkingTable(table) || !beyond(maskOfTable(exclusions, database, table), OPEN_MASK))
+    );
   }
 
   /** Returns the state in which a table's renamed columns may be sent. */
@@ -128,13 +161,21 @@ export class HiddenColumns {
 
   /** Returns what to store once the source has got past the transactions `done`. */
   recordAt(done: GtidSet): HiddenRecord {
-    const { exclusions, renamed } = this.#record;
+    const { exclusions, renamed, keptUntil } = this.#record;
     const former = this.#record.former?.filter((_, at) => !contains(done, this.#formerUntil[at] ?? done));
-    return { exclusions, ...(former?.length && { former }), ...(renamed && { renamed }) };
+    return {
+      exclusions,
+      ...(former?.length && { former }),
+      ...(renamed && { renamed }),
+      ...(!contains(done, parseGtidSet(keptUntil ?? '')) && { keptUntil }),
+    };
   }
 
   /** Keeps of `renamed` only what the spec does not hide anyway. */
-  #with({ exclusions, former }: HiddenRecord, renamed: ReadonlyMap<string, ColumnMask>): HiddenColumns {
+  #with(
+    { exclusions, former, keptUntil }: HiddenRecord,
+    renamed: ReadonlyMap<string, ColumnMask>,
+  ): HiddenColumns {
     const rest = [...renamed].flatMap(([key, mask]) => {
       const at = key.indexOf('.');
       const own = beyond(mask, maskOfTable(exclusions, key.slice(0, at), key.slice(at + 1)));
@@ -144,6 +185,7 @@ export class HiddenColumns {
       exclusions,
       ...(former?.length && { former }),
       ...(rest.length > 0 && { renamed: Object.fromEntries(rest) }),
+      ...(keptUntil && { keptUntil }),
     };
     return JSON.stringify(record) === JSON.stringify(this.#record) ? this : new HiddenColumns(record);
   }

@@ -67,7 +67,7 @@ export function entriesOfStatement(
   if (ddl.some(({ verb, database }) => /^\w+ (TABLE|DATABASE|INDEX)$/.test(verb ?? '') && !database))
     return [{ is: 'obstacle', why: 'it has DDL whose tables cannot be read from its text' }];
   const targets = selectedTargets(ddl, selection);
-  const renames = renamesIn(statement, ddl);
+  const renames = renamesIn(statement, ddl, selection);
   const first: Entry[] = renames.length > 0 ? [{ is: 'renames', renames }] : [];
   if (targets.size === 0) return first;
   const { bytes, collation, database: defaultDatabase } = withActualCharset(statement);

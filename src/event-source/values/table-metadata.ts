@@ -72,7 +72,9 @@ export function describeTable({ columns, optional }: TableMap): DescribedTable {
   const fields = new Map(listIn(optional, (cursor) => [cursor.take(1).readUInt8(), text(cursor)] as const));
   const names = listIn(fields.get(FIELD.names), text);
   if (names.length !== columns.length)
-    throw new Error('it was logged without the names of its columns, which needs binlog_row_metadata=FULL');
+    throw new Error(
+      'it was logged without the names of its columns, which needs binlog_row_metadata=FULL. To leave out all of the log from before that setting, create the source again with a later spec.startAt',
+    );
   const signs = fields.get(FIELD.signedness);
   const ofText = collationsIn(fields.get(FIELD.usualCollation), fields.get(FIELD.collations));
   const ofLabels = collationsIn(fields.get(FIELD.usualLabelCollation), fields.get(FIELD.labelCollations));

@@ -143,6 +143,30 @@ describe('a source', { skip: noMysqld || without('sources', '8.0.20') }, () => {
     assert.ok(source.receiver.accepted.some(({ data }) => data.op === 'r' && data.key.id === -1));
   });
 
+  test('gets past two refused rows of one range, a key with an invalid date, and a move in the index by which it splits', async () => {
+    await using source = await aSource(
+      'INSERT INTO t (id) VALUES (1), (2), (3)',
+      "SET sql_mode = 'ALLOW_INVALID_DATES'",
+      "CREATE TABLE days (id DATE PRIMARY KEY) SELECT '2026-02-30' AS id",
+      "CREATE TABLE ranked (kind ENUM('a'), id INT, place INT NOT NULL UNIQUE, PRIMARY KEY (kind, id))",
+      `INSERT INTO ranked VALUES ${upTo(100).map((at) => `('a', ${100 + at}, ${at})`)}`,
+    );
+    let move: Promise<unknown> | undefined;
+    source.receiver.answer = ({ data: { key } }, response) => {
+      if (key.id !== 100) return key.id === 1 || key.id === 2 ? 400 : 200;
+      move ??= source.sql('UPDATE ranked SET place = -1 WHERE id = 199');
+      return void move.then(() => response.writeHead(200).end());
+    };
+    await source.backfill('odd', { excludeOperations: ['update'] });
+    await source.skip('EventRejected');
+    await source.skip('EventRejected');
+    await source.backfillReports('Complete');
+    assert.deepEqual(
+      new Set(await source.sent()),
+      new Set(['2026-02-30', ...upTo(100).map((at) => 100 + at), 3]),
+    );
+  });
+
   test('starts at the oldest log, at a time or after a GTID set, and stops rather than start later', async () => {
     await using source = await aSource();
     await source.insert(1);
@@ -173,6 +197,8 @@ describe('a source', { skip: noMysqld || without('sources', '8.0.20') }, () => {
       await startsAt(startAt);
       assert.deepEqual(await source.sent(), ids);
     }
+    await startsAt({ time: '2999-01-01T00:00:00Z' });
+    assert.match((await source.reports('Connecting')).message, /spec.startAt.time is in the future/);
     await startsAt({ time: '2020-01-01T00:00:00Z' });
     assert.match(
       await source.skip('LogPurged'),

@@ -20,9 +20,9 @@ export const sources: readonly Guard[] = [
   {
     name: 'source-one-skip',
     against: 'an annotation that allowed one skip lets a source drop every refused event',
-    file: 'src/event-source/outbox.ts',
-    find: 'if (settings.skip === id ||',
-    replace: 'if (settings.skip ||',
+    file: 'src/event-source/position.ts',
+    find: 'if (id === skip &&',
+    replace: 'if (skip &&',
     killers,
     testPattern: 'that the sink refuses',
   },

@@ -1,4 +1,7 @@
-/** Finds the position of a new source that has spec.startAt. */
+/**
+ * Reads ahead in the log without sending anything: to find where a source with spec.startAt begins, and which
+ * names the hidden columns had in the changes that wait.
+ */
 import type { SourceSettings } from '../api/source.ts';
 import { microsOf } from '../api/timestamp.ts';
 import { BOUNDARY_EVENTS, HEADER, LENGTH_AT, TYPE_AT } from '../mysql/binlog/event-format.ts';
@@ -6,6 +9,8 @@ import { GtidSetBuilder } from '../mysql/binlog/gtid-set-builder.ts';
 import { streamBinlogEvents } from '../mysql/binlog/stream-events-from-member.ts';
 import { timelineOf, withoutMarkers } from '../mysql/group/timeline-marker-gtids.ts';
 import {
+  contains,
+  EMPTY,
   formatGtidSet,
   type GtidSet,
   intersection,
@@ -16,8 +21,8 @@ import {
 } from '../mysql/gtid.ts';
 import type { Target } from '../mysql/sql/connect.ts';
 import { committedChanges } from './log/committed-changes.ts';
-import { HiddenColumns } from './log/hidden-columns.ts';
-import { type Rename, reversed } from './log/renames.ts';
+import type { HiddenColumns } from './log/hidden-columns.ts';
+import type { Rename } from './log/renames.ts';
 import { Selection } from './log/selection.ts';
 import { Position } from './position.ts';
 import type { ServerState } from './server.ts';
@@ -29,8 +34,6 @@ interface Scan {
   readonly earlier: GtidSet;
   /** True if the log begins before that time, so that all purged transactions are earlier too. */
   readonly reachesBack: boolean;
-  /** The renames from that time on. */
-  readonly renames: readonly Rename[];
 }
 
 /**
@@ -38,37 +41,51 @@ interface Scan {
  * for them on other members, or stops with LogPurged.
  */
 export async function startPosition(
-  settings: SourceSettings,
+  { mysqlUid, startAt = {} }: SourceSettings,
   { executed, purged }: ServerState,
   target: Target,
   signal: AbortSignal,
 ): Promise<Position> {
-  const { mysqlUid, startAt = {}, excludeTables, excludeColumns, includeColumns } = settings;
+  const time = microsOf(startAt.time ?? '');
+  if (time && time > Date.now() * 1_000)
+    throw new Error(`spec.startAt.time is in the future: ${startAt.time}`);
   // The markers of timelines have no rows, and are often in no log.
   const markers = subtract(executed, withoutMarkers(executed));
   // A GTID that the server lacks is dropped, or the source would pass over a later transaction that gets it.
   const given = intersection(parseGtidSet(startAt.afterGtids ?? ''), executed);
-  const time = microsOf(startAt.time ?? '') ?? Number.NEGATIVE_INFINITY;
-  const mustScan = startAt.time || [excludeTables, excludeColumns, includeColumns].flat().length > 0;
-  const scan = mustScan
-    ? await scanLog(streamBinlogEvents(target, union(purged, given), signal), time)
-    : undefined;
+  const scan =
+    time === undefined ? undefined : await scanUntil(streamBinlogEvents(target, purged, signal), time);
   const done = union(
     markers,
     given,
-    ...(scan ? [scan.earlier] : []),
-    ...(startAt.oldest || scan?.reachesBack ? [purged] : []),
+    scan?.earlier ?? EMPTY,
+    startAt.oldest || scan?.reachesBack ? purged : EMPTY,
   );
-  // The spec has today's names of the hidden columns, and the older changes may have others.
-  const hidden = new HiddenColumns({ exclusions: { excludeTables, excludeColumns, includeColumns } })
-    .following(reversed(scan?.renames ?? []))
-    .recordAt(done);
-  return new Position({ mysqlUid, timeline: timelineOf(executed), done: formatGtidSet(done), hidden });
+  return new Position({ mysqlUid, timeline: timelineOf(executed), done: formatGtidSet(done) });
 }
 
-async function scanLog(chunks: AsyncIterable<Buffer>, time: number): Promise<Scan> {
-  const [earlier, renames] = [new GtidSetBuilder(), [] as Rename[]];
-  let [begunAt, isReached] = [undefined as number | undefined, false];
+/** Returns what must be hidden under the spec's exclusions, which have today's names, from a position on. */
+export async function hiddenUnder(
+  settings: SourceSettings,
+  { hidden: last, done }: Position,
+  { executed, purged }: ServerState,
+  target: Target,
+  signal: AbortSignal,
+): Promise<HiddenColumns> {
+  const hidden = last.under(settings, executed);
+  if (!hidden.hidesMoreThan(last) || contains(done, executed)) return hidden;
+  const renames: Rename[] = [];
+  for await (const step of committedChanges(
+    streamBinlogEvents(target, union(done, purged), signal),
+    NO_TABLES,
+  ))
+    if (step.is === 'renames') renames.push(...step.renames);
+  return hidden.withEarlierNames(renames, executed);
+}
+
+async function scanUntil(chunks: AsyncIterable<Buffer>, time: number): Promise<Scan> {
+  const earlier = new GtidSetBuilder();
+  let begunAt: number | undefined;
   async function* noting(): AsyncGenerator<Buffer> {
     let head = Buffer.alloc(0);
     for await (const chunk of chunks) {
@@ -78,12 +95,12 @@ async function scanLog(chunks: AsyncIterable<Buffer>, time: number): Promise<Sca
     }
   }
   for await (const step of committedChanges(noting(), NO_TABLES)) {
+    if (step.is !== 'begin') continue;
     // A transaction with an earlier time that follows a later one is sent too, because it may depend on it.
-    if (step.is === 'begin') isReached ||= step.transaction.committedAt >= time;
-    if (step.is === 'begin' && !isReached) earlier.add(step.transaction.source, step.transaction.number);
-    if (step.is === 'renames' && isReached) renames.push(...step.renames);
+    if (step.transaction.committedAt >= time) break;
+    earlier.add(step.transaction.source, step.transaction.number);
   }
-  return { earlier: earlier.set, renames, reachesBack: !isEmpty(earlier.set) || (begunAt ?? time) < time };
+  return { earlier: earlier.set, reachesBack: !isEmpty(earlier.set) || (begunAt ?? time) < time };
 }
 
 /**
