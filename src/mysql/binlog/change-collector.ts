@@ -42,7 +42,7 @@ interface MappedTable {
 }
 
 export interface Collected {
-  /** Empty for a view change or an empty transaction. See docs/reference/history-changes.md. */
+  /** Empty for a view change or an empty transaction. See docs/reference/history.md. */
   readonly changes: readonly Change[];
   /** The ID of the connection that has written the transaction to this log. */
   readonly session: number | undefined;

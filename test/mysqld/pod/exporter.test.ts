@@ -1,6 +1,6 @@
 /**
- * Follows docs/user/metrics-deployment.md as a reader would, using its YAML blocks unchanged, with real
- * members and a real exporter. `MYSQLD_EXPORTER` names the exporter's binary.
+ * Follows "A separate Deployment" of docs/user/metrics.md as a reader would, using its YAML blocks unchanged,
+ * with real members and a real exporter. `MYSQLD_EXPORTER` names the exporter's binary.
  */
 
 import assert from 'node:assert/strict';
@@ -26,9 +26,9 @@ import { Start } from '../support/start.ts';
 const run = promisify(execFile);
 const { MYSQLD_EXPORTER = 'mysqld_exporter' } = process.env;
 
-const read = (page: string) => readFileSync(new URL(`../../../docs/user/${page}`, import.meta.url), 'utf8');
-const PAGE = read('metrics-deployment.md');
-const ALERTS = read('metrics.md').split('## Suggested alerts')[1];
+const GUIDE = readFileSync(new URL('../../../docs/user/metrics.md', import.meta.url), 'utf8');
+/** The page from that section on, which includes the suggested alerts. */
+const PAGE = GUIDE.split('## A separate Deployment')[1] ?? assert.fail('the page lacks that section');
 const objects = [...PAGE.matchAll(/^```yaml\n(.*?)^```$/gms)].flatMap(([, block = '']) =>
   parseAllDocuments(block).map((document) => document.toJS() as { readonly kind: string }),
 );
@@ -140,7 +140,7 @@ describe('the exporter of the page on metrics', {
         assert.match(text, /^mysql_perf_schema_transactions_remote_in_applier_queue 0$/m);
         return new Set(text.match(/^mysql_\w+/gm));
       });
-      const named = new Set(`${PAGE}${ALERTS}`.match(/\bmysql_\w+/g));
+      const named = new Set(PAGE.match(/\bmysql_\w+/g));
       assert.deepEqual([...named.difference(series)], []);
     }
 
