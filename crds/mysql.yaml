@@ -813,7 +813,7 @@ spec:
                         backup cannot be restored without its key.
                 restore:
                   type: object
-                  description: Source of the initial data. It applies only while this Mysql has no data, and never overwrites any.
+                  description: Where the initial data come from. It applies only while this Mysql has no data, and never overwrites any.
                   properties:
                     store:
                       <<: *store
@@ -877,12 +877,12 @@ spec:
                 follow:
                   type: object
                   description: >-
-                    Copies a live MySQL server into this new Mysql, and replicates from it, read-only, until the promotion. The source needs
-                    GTIDs, and MySQL 8.0 or later of this series or the one before.
+                    Copies a live MySQL server into this new Mysql, and replicates from it, read-only, until the promotion. That server, the
+                    upstream, needs GTIDs, and MySQL 8.0 or later of this series or the one before.
                   required: [host, credentialsSecret]
                   properties:
-                    host: { type: string, maxLength: 253, pattern: '^[A-Za-z0-9][A-Za-z0-9_.-]*$', description: DNS name or IPv4 address of the source. }
-                    port: { type: integer, format: int32, minimum: 1, maximum: 65535, description: "Port of the source. Default: 3306." }
+                    host: { type: string, maxLength: 253, pattern: '^[A-Za-z0-9][A-Za-z0-9_.-]*$', description: DNS name or IPv4 address of the upstream. }
+                    port: { type: integer, format: int32, minimum: 1, maximum: 65535, description: "Port of the upstream. Default: 3306." }
                     credentialsSecret:
                       type: string
                       maxLength: 253
@@ -894,11 +894,11 @@ spec:
                       type: string
                       maxLength: 253
                       pattern: '^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$'
-                      description: Secret with the key ca.crt, by which the source's certificate is verified. Without it, TLS only encrypts.
+                      description: Secret with the key ca.crt, by which the upstream's certificate is verified. Without it, TLS only encrypts.
                     promote:
                       type: boolean
                       description: >-
-                        Compares this Mysql with the source, waits until the source is read-only, applies its last transactions, and makes
+                        Compares this Mysql with the upstream, waits until the upstream is read-only, applies its last transactions, and makes
                         this Mysql writable for good. A new Mysql with this field is refused if its bucket holds the later data of one that
                         was promoted.
                     writersStoppedSeconds:
@@ -907,12 +907,12 @@ spec:
                       minimum: 1
                       maximum: 3600
                       description: >-
-                        For a source that cannot be made read-only, and whose writers you have stopped. The promotion proceeds once the
-                        source has logged no write for this many seconds. Any later write on the source is lost.
+                        For an upstream that cannot be made read-only, and whose writers you have stopped. The promotion proceeds once the
+                        upstream has logged no write for this many seconds. Any later write on the upstream is lost.
                 readOnly:
                   type: boolean
                   description: >-
-                    Makes the Mysql refuse all writes, even from root and after a failover. Set it on a source before you promote its
+                    Makes the Mysql refuse all writes, even from root and after a failover. Set it on an upstream before you promote its
                     follower. Needs MySQL 8.0.26 or later.
                 jobPodTemplate:
                   type: object
@@ -1268,21 +1268,21 @@ spec:
                     lagSeconds:
                       type: integer
                       format: int32
-                      description: How far the follower is behind its source, rounded down to 0, 10, 30, 60, 300, 900, 3600, 21600 or 86400.
-                    caughtUpAt: { type: string, format: date-time, description: The follower has every transaction that the source had at this time. Set while the channel is not running. }
+                      description: How far the follower is behind its upstream, rounded down to 0, 10, 30, 60, 300, 900, 3600, 21600 or 86400.
+                    caughtUpAt: { type: string, format: date-time, description: The follower has every transaction that the upstream had at this time. Set while the channel is not running. }
                     differingAccounts:
                       type: array
-                      description: Up to five accounts that differ from the source, for example in existence, password, lock or grants.
+                      description: Up to five accounts that differ from the upstream, for example in existence, password, lock or grants.
                       items: { type: string }
                     recovery:
                       type: string
                       description: >-
-                        How a Broken channel recovers. Automatic: it resumes when the source is back. Manual: you must remove the cause.
+                        How a Broken channel recovers. Automatic: it resumes when the upstream is back. Manual: you must remove the cause.
                         NewCopy: it cannot resume, and the data must be copied again.
                     comparison:
                       type: object
                       description: >-
-                        The comparison with the source that a promotion waits for. After the promotion, it lists the differences that were
+                        The comparison with the upstream that a promotion waits for. After the promotion, it lists the differences that were
                         accepted.
                       required: [state]
                       properties:
@@ -1303,7 +1303,7 @@ spec:
                             required: [kind, name, detail]
                             properties:
                               kind: { type: string, description: 'table, account, setting or event.' }
-                              name: { type: string, description: The object's name on the source. }
+                              name: { type: string, description: The object's name on the upstream. }
                               detail: { type: string, description: "What differs, or why the object could not be compared." }
                         notComparedCount: { type: integer, format: int32, description: How many objects could not be compared. }
                         notCompared:

@@ -116,7 +116,7 @@ spec:
           labels: { severity: warning }
           annotations:
             summary: The Mysql {{ $labels.namespace }}/{{ $labels.name }} is more than a minute behind its source
-            description: For ten minutes, a follower has been at least a minute behind its source
+            description: For ten minutes, a follower has been at least a minute behind its upstream
             runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlfollowerlagging
         - alert: MysqlSourceNotReady
           expr: time() - max by (namespace, name) (mysql_source_condition_since{type="Ready", status!="True"}) > 300

@@ -41,7 +41,7 @@ spec:
           labelsFromPath: { channel: [status, follow, channel] }
           each: { type: Info, info: { path: [spec, follow], labelsFromPath: { host: [host] } } }
         - name: follow_lag_seconds
-          help: How far a follower is behind its source, rounded down as in status.follow.lagSeconds; 0 for any other Mysql
+          help: How far a follower is behind its upstream, rounded down as in status.follow.lagSeconds; 0 for any other Mysql
           each: { type: Gauge, gauge: { path: [status, follow, lagSeconds], nilIsZero: true } }
         - name: backup_info
           help: 1 for each Mysql with spec.backup

@@ -912,7 +912,7 @@ storageClassName?: string
 encryptionSecret?: string
 }
 /**
- * Source of the initial data. It applies only while this Mysql has no data, and never overwrites any.
+ * Where the initial data come from. It applies only while this Mysql has no data, and never overwrites any.
  */
 restore?: {
 /**
@@ -1003,15 +1003,15 @@ credentialsSecret: string
 }
 }
 /**
- * Copies a live MySQL server into this new Mysql, and replicates from it, read-only, until the promotion. The source needs GTIDs, and MySQL 8.0 or later of this series or the one before.
+ * Copies a live MySQL server into this new Mysql, and replicates from it, read-only, until the promotion. That server, the upstream, needs GTIDs, and MySQL 8.0 or later of this series or the one before.
  */
 follow?: {
 /**
- * DNS name or IPv4 address of the source.
+ * DNS name or IPv4 address of the upstream.
  */
 host: string
 /**
- * Port of the source. Default: 3306.
+ * Port of the upstream. Default: 3306.
  */
 port?: number
 /**
@@ -1019,20 +1019,20 @@ port?: number
  */
 credentialsSecret: string
 /**
- * Secret with the key ca.crt, by which the source's certificate is verified. Without it, TLS only encrypts.
+ * Secret with the key ca.crt, by which the upstream's certificate is verified. Without it, TLS only encrypts.
  */
 caSecret?: string
 /**
- * Compares this Mysql with the source, waits until the source is read-only, applies its last transactions, and makes this Mysql writable for good. A new Mysql with this field is refused if its bucket holds the later data of one that was promoted.
+ * Compares this Mysql with the upstream, waits until the upstream is read-only, applies its last transactions, and makes this Mysql writable for good. A new Mysql with this field is refused if its bucket holds the later data of one that was promoted.
  */
 promote?: boolean
 /**
- * For a source that cannot be made read-only, and whose writers you have stopped. The promotion proceeds once the source has logged no write for this many seconds. Any later write on the source is lost.
+ * For an upstream that cannot be made read-only, and whose writers you have stopped. The promotion proceeds once the upstream has logged no write for this many seconds. Any later write on the upstream is lost.
  */
 writersStoppedSeconds?: number
 }
 /**
- * Makes the Mysql refuse all writes, even from root and after a failover. Set it on a source before you promote its follower. Needs MySQL 8.0.26 or later.
+ * Makes the Mysql refuse all writes, even from root and after a failover. Set it on an upstream before you promote its follower. Needs MySQL 8.0.26 or later.
  */
 readOnly?: boolean
 /**
@@ -1541,23 +1541,23 @@ follow?: {
  */
 channel?: string
 /**
- * How far the follower is behind its source, rounded down to 0, 10, 30, 60, 300, 900, 3600, 21600 or 86400.
+ * How far the follower is behind its upstream, rounded down to 0, 10, 30, 60, 300, 900, 3600, 21600 or 86400.
  */
 lagSeconds?: number
 /**
- * The follower has every transaction that the source had at this time. Set while the channel is not running.
+ * The follower has every transaction that the upstream had at this time. Set while the channel is not running.
  */
 caughtUpAt?: string
 /**
- * Up to five accounts that differ from the source, for example in existence, password, lock or grants.
+ * Up to five accounts that differ from the upstream, for example in existence, password, lock or grants.
  */
 differingAccounts?: string[]
 /**
- * How a Broken channel recovers. Automatic: it resumes when the source is back. Manual: you must remove the cause. NewCopy: it cannot resume, and the data must be copied again.
+ * How a Broken channel recovers. Automatic: it resumes when the upstream is back. Manual: you must remove the cause. NewCopy: it cannot resume, and the data must be copied again.
  */
 recovery?: string
 /**
- * The comparison with the source that a promotion waits for. After the promotion, it lists the differences that were accepted.
+ * The comparison with the upstream that a promotion waits for. After the promotion, it lists the differences that were accepted.
  */
 comparison?: {
 /**
@@ -1589,7 +1589,7 @@ differences?: {
  */
 kind: string
 /**
- * The object's name on the source.
+ * The object's name on the upstream.
  */
 name: string
 /**
@@ -1610,7 +1610,7 @@ notCompared?: {
  */
 kind: string
 /**
- * The object's name on the source.
+ * The object's name on the upstream.
  */
 name: string
 /**

@@ -46,9 +46,9 @@ export const STATES = {
   Unsafe:
     'a member has a setting that can lose writes, or the members may have different rows and cannot be compared. The Mysql keeps serving',
   AgentFailing: 'the agent of a member cannot be pulled, crashes or hangs. MySQL keeps serving',
-  FollowBroken: '`spec.follow`: replication from the source has stopped. Reads continue',
+  FollowBroken: '`spec.follow`: replication from the upstream has stopped. Reads continue',
   Promoting: '`spec.follow`: a promotion is requested; the message says what it waits for',
-  Following: '`spec.follow`: the primary replicates from the source and is read-only. Ready is True',
+  Following: '`spec.follow`: the primary replicates from the upstream and is read-only. Ready is True',
   ReplicaLagging:
     'a secondary is further behind than `spec.replication.maxLagSeconds`. It gets no reads while another secondary serves; if all lag, reads are stale. Writes continue',
   ReadOnly: 'every member is ONLINE, and `spec.readOnly` refuses writes. Ready is True',
@@ -178,8 +178,8 @@ export const EVENTS = {
     'the annotation `rebuild` is removed, as its member has been cloned or needs no clone',
   Restored: 'a restore is complete; the message names the recovery point',
   Undone: '`kubectl mysql undo` has reverted transactions; the message has their GTIDs and its own',
-  PromotionHeld: 'a follower differs from its source, or a part of it could not be compared',
-  Promoted: 'a follower has been promoted and no longer replicates from its source',
+  PromotionHeld: 'a follower differs from its upstream, or a part of it could not be compared',
+  Promoted: 'a follower has been promoted and no longer replicates from its upstream',
   RestoreNotCompared: 'a verification could not compare the restore with the live data; the message says why',
   Protected: 'the backups are current again',
 } as const;

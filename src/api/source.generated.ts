@@ -14,9 +14,10 @@ mysql: {
 name: string
 }
 /**
- * The tables whose changes are sent, each as DATABASE.TABLE, or DATABASE.* for all tables of a database. A
- * wildcard leaves out the working tables of undo, pt-online-schema-change and gh-ost.  @minItems 1 @maxItems
- * 200
+ * The tables whose changes are sent, each as DATABASE.TABLE, or DATABASE.* for all tables of a database. A wildcard leaves out the working tables of undo, pt-online-schema-change and gh-ost.
+ * 
+ * @minItems 1
+ * @maxItems 200
  */
 tables: string[]
 /**
@@ -26,13 +27,15 @@ tables: string[]
  */
 excludeTables?: string[]
 /**
- * The columns that are left out of all events, each as DATABASE.TABLE.COLUMN, or DATABASE.*.COLUMN for all
- * tables of a database.  @maxItems 200
+ * The columns that are left out of all events, each as DATABASE.TABLE.COLUMN, or DATABASE.*.COLUMN for all tables of a database.
+ * 
+ * @maxItems 200
  */
 excludeColumns?: string[]
 /**
- * The only columns that are sent of the tables that they name, each as DATABASE.TABLE.COLUMN or
- * DATABASE.*.COLUMN. A table without an entry keeps all columns.  @maxItems 200
+ * The only columns that are sent of the tables that they name, each as DATABASE.TABLE.COLUMN or DATABASE.*.COLUMN. A table without an entry keeps all columns.
+ * 
+ * @maxItems 200
  */
 includeColumns?: string[]
 /**
@@ -75,8 +78,7 @@ id: string
 tables?: string[]
 }
 /**
- * The number of pods. One sends the events, and another takes over within 20 s if its node is lost. Default:
- * 1.
+ * The number of pods. One sends the events, and another takes over within 20 s if its node is lost. Default: 1.
  */
 replicas?: number
 /**
@@ -113,13 +115,11 @@ address?: string
  */
 uri?: string
 /**
- * The certificates in PEM of the authorities to trust for HTTPS. With them, a Kubernetes Service is reached
- * over HTTPS. Default: those of the object's address, or else the public ones.
+ * The certificates in PEM of the authorities to trust for HTTPS. With them, a Kubernetes Service is reached over HTTPS. Default: those of the object's address, or else the public ones.
  */
 CACerts?: string
 /**
- * A Secret whose keys and values become headers of each request, such as Authorization. It needs the label
- * `mysql.example.com/sink-headers: "true"`.
+ * A Secret whose keys and values become headers of each request, such as Authorization. It needs the label `mysql.example.com/sink-headers: "true"`.
  */
 headersFrom?: {
 /**
@@ -133,8 +133,7 @@ name: string
  */
 ceOverrides?: {
 /**
- * Extension attributes to add. A name has up to 20 lower-case letters and digits, and is none of the standard
- * attributes.
+ * Extension attributes to add. A name has up to 20 lower-case letters and digits, and is none of the standard attributes.
  */
 extensions?: {
 [k: string]: string
@@ -153,8 +152,7 @@ concurrency?: number
  */
 orderBy?: ("Row" | "Table")
 /**
- * How often an event is sent again after a timeout, a network error, or the status 404, 408, 409, 429 or 5xx.
- * Default: without limit.
+ * How often an event is sent again after a timeout, a network error, or the status 404, 408, 409, 429 or 5xx. Default: without limit.
  */
 retry?: number
 /**
@@ -170,8 +168,7 @@ backoffDelay?: string
  */
 timeout?: string
 /**
- * Gets the events that the sink has refused, or whose retries are used up. Without it, such an event stops
- * the source.
+ * Gets the events that the sink has refused, or whose retries are used up. Without it, such an event stops the source.
  */
 deadLetterSink?: {
 /**
@@ -204,13 +201,11 @@ address?: string
  */
 uri?: string
 /**
- * The certificates in PEM of the authorities to trust for HTTPS. With them, a Kubernetes Service is reached
- * over HTTPS. Default: those of the object's address, or else the public ones.
+ * The certificates in PEM of the authorities to trust for HTTPS. With them, a Kubernetes Service is reached over HTTPS. Default: those of the object's address, or else the public ones.
  */
 CACerts?: string
 /**
- * A Secret whose keys and values become headers of each request, such as Authorization. It needs the label
- * `mysql.example.com/sink-headers: "true"`.
+ * A Secret whose keys and values become headers of each request, such as Authorization. It needs the label `mysql.example.com/sink-headers: "true"`.
  */
 headersFrom?: {
 /**
@@ -223,8 +218,7 @@ name: string
 }
 
 /**
- * Observed state of the source. Written by the operator only. Fields marked Internal are its bookkeeping,
- * which your scripts and tools should not read.
+ * Observed state of the source. Written by the operator only. Fields marked Internal are its bookkeeping, which your scripts and tools should not read.
  */
 export interface MysqlSourceStatus {
 /**

@@ -77,7 +77,7 @@ export const WAITS: Readonly<Record<State, Wait | undefined>> = {
   AgentFailing: { names: 'the pod and the cause' },
   FollowBroken: { names: 'the cause and its remedy' },
   Promoting: {
-    names: 'what to do on the source, or the differences',
+    names: 'what to do on the upstream, or the differences',
     progress: 'the comparison and the lag',
   },
   Following: undefined,

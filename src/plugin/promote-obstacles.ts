@@ -81,7 +81,7 @@ export function obstacleInComparison(mysql: Mysql, typed: AddKubectlOptions): st
   if (!comparison || !isGenerationObserved(mysql) || accepted === NOT_COMPARED || isSourceDeclaredLost(mysql))
     return undefined;
   const accepting = (id: string | undefined) => `  ${typed(`kubectl mysql promote ${name} --accept ${id}`)}`;
-  // Legacy (pods of 3b61ee4): Agents of that release cannot compare a follower with its source, so `kubectl
+  // Legacy (pods of 3b61ee4): Agents of that release cannot compare a follower with its upstream, so `kubectl
   // mysql promote` suggests restarting the pods or skipping the comparison.
   if (comparison.state === 'Unsupported')
     return [

@@ -3,7 +3,7 @@
  * promotion.
  *
  * Legacy (pods of 3b61ee4): Agents of that release publish `follow` without `comparison`, which shows that
- * they cannot compare a follower with its source.
+ * they cannot compare a follower with its upstream.
  */
 
 import type { Codec } from './agent-value-codecs.ts';

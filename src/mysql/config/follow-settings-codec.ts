@@ -59,8 +59,8 @@ export interface SourceComparisonRequest {
 /**
  * The JSON value of the ConfigMap key `promotion`.
  *
- * Legacy (pods of 3b61ee4): Agents of that release cannot compare a follower with its source, so a promotion
- * that needs a comparison is requested only in the ConfigMap key `promotion`, which they ignore.
+ * Legacy (pods of 3b61ee4): Agents of that release cannot compare a follower with its upstream, so a
+ * promotion that needs a comparison is requested only in the ConfigMap key `promotion`, which they ignore.
  */
 export type PromotionRequest = Pick<FollowSettings, 'proof' | 'writersStoppedSeconds'>;
 

@@ -31,7 +31,7 @@ export const legacyMarkersIn = (source: string): LegacyMarker[] =>
       text: text.trim().replace(/\s+/g, ' '),
     }));
 
-const INTRODUCTION = `<!-- Generated from comments in the source by \`npm run generate\`: do not edit. -->
+const INTRODUCTION = `<!-- Generated from comments in the code by \`npm run generate\`: do not edit. -->
 # Code for earlier releases
 
 An upgrade of the operator restarts no database, and opens everything that earlier releases stored. This page lists the code that exists only for those two promises. Whole mechanisms are in \`legacy/\` folders, and smaller branches stay beside their callers.

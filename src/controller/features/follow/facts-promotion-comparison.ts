@@ -29,7 +29,7 @@ const STATES: Readonly<Record<Comparison['state'], ComparisonState>> = {
 /**
  * True if the primary's agent runs the replication channel but does not support comparisons.
  *
- * Legacy (pods of 3b61ee4): Agents of that release cannot compare a follower with its source and ignore
+ * Legacy (pods of 3b61ee4): Agents of that release cannot compare a follower with its upstream and ignore
  * `writersStoppedSeconds`, so a promotion waits for a restart unless the user skips the comparison.
  */
 export const cannotCompare = (primary: MemberView | undefined): boolean =>
