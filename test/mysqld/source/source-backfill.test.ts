@@ -152,8 +152,10 @@ describe('a source', { skip: noMysqld || without('sources', '8.0.20') }, () => {
       `INSERT INTO ranked VALUES ${upTo(100).map((at) => `('a', ${100 + at}, ${at})`)}`,
     );
     let move: Promise<unknown> | undefined;
-    source.receiver.answer = ({ data: { key } }, response) => {
-      if (key.id !== 100) return key.id === 1 || key.id === 2 ? 400 : 200;
+    source.receiver.answer = (event, response) => {
+      const { id } = event.data.key;
+      if (id !== 100) return id === 1 || id === 2 ? 400 : 200;
+      source.receiver.accepted.push(event);
       move ??= source.sql('UPDATE ranked SET place = -1 WHERE id = 199');
       return void move.then(() => response.writeHead(200).end());
     };
