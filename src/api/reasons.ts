@@ -84,6 +84,7 @@ export const CONDITIONS = {
     means: 'a change is in progress and needs no intervention',
     reasons: {
       Settled: 'no change is in progress',
+      ApplyingUsers: 'the primary has yet to try an edit of `spec.users` or `spec.databases`. Ready is False',
       ReplacingAgents: 'member agents are being replaced in place, or are starting again. No server restarts',
     },
   },
@@ -93,7 +94,7 @@ export const CONDITIONS = {
       Refused: 'a change is rejected or has to wait; the message says which one, and why',
       AccountDrift:
         'the account of a user in `spec.users` was dropped, locked or changed by SQL, or its password has expired. The message says how to restore access. Ready stays True',
-      PasswordExpiring: 'the password of a user in `spec.users` expires within two weeks. Ready stays True',
+      PasswordExpiring: 'the password of a user in `spec.users` expires soon. Ready stays True',
       AsExpected: 'nothing is wrong',
     },
   },
@@ -167,7 +168,7 @@ export const EVENTS = {
   Refused: CONDITIONS.Degraded.reasons.Refused,
   AccountDrift:
     'the account of a user in `spec.users` differs from the spec; the message says how to restore access',
-  PasswordExpiring: 'the password of a user in `spec.users` expires within two weeks',
+  PasswordExpiring: 'the password of a user in `spec.users` expires soon',
   Certificate: 'something is wrong with the certificate in `spec.tlsSecret`, or it expires soon',
   Storage: 'a volume is nearly full, or its expansion has failed',
   WritesRejected: 'writes failed with error 3098, 3100 or 3231; the message names the tables or the limit',

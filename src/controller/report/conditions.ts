@@ -21,6 +21,7 @@ import { mayHaveServedUnseen } from '../facts/possibly-serving-members.ts';
 import { isCatchingUp, isTakingOver } from '../facts/write-blockers.ts';
 import { writesRejectedConditionOf } from '../facts/writes-rejected-condition.ts';
 import { lagMessage } from '../features/lag/decide.ts';
+import { APPLYING_USERS_MESSAGE, awaitsUsers, isApplyingUsers, readyGeneration } from './pending-users.ts';
 import { waitingPasswords } from './waiting-passwords.ts';
 
 /**
@@ -50,30 +51,38 @@ export function conditions(
     ((decision.state === 'Restoring' || decision.state === 'WaitingForVelero') && !decision.transitional) ||
     (isToServe && missesMembers(facts)) ||
     (decision.state === 'LockedOut' && previousStatus(facts, 'Degraded') === 'True');
+  const isApplying = !refused && isApplyingUsers(facts, decision);
+  // The last refusal stands until the primary has tried again, or each edit would make Degraded flap.
+  const standing = refused || (awaitsUsers(facts) ? previousRefusal(facts) : '');
+  const isReady = health === 'ready' && !standing && !isApplying;
+  const prefix = isApplying ? `${APPLYING_USERS_MESSAGE} ` : refusalPrefix(standing);
   const drafts: readonly Draft[] = [
-    ['Ready', health === 'ready' && !refused, decision.state, readyMessage(facts, decision, refused)],
+    ['Ready', isReady, decision.state, prefix + withoutPreviousRefusal(facts, decision)],
     availability(facts, decision),
-    progress(decision),
-    refused ? ['Degraded', true, 'Refused', refused] : degradation(facts, decision, broken),
+    progress(decision, isApplying),
+    standing ? ['Degraded', true, 'Refused', standing] : degradation(facts, decision, broken),
     ['Protected', protection.holds, protection.reason, [protection.message, ...pending].join(' ')],
     ...(pooler ? [['PoolerReady', pooler.holds, pooler.reason, pooler.message] as const] : []),
     ...(rejection ? [['WritesRejected', true, rejection.reason, rejection.message] as const] : []),
   ];
-  return drafts.map((draft) => toCondition(draft, facts));
+  return drafts.map((draft) => ({
+    ...toCondition(draft, facts),
+    ...(draft[0] === 'Ready' && isReady && { observedGeneration: readyGeneration(facts, decision) }),
+  }));
 }
 
+/** A refused change begins the message of Ready, because it makes Ready False even in the state Healthy. */
 const refusalPrefix = (refused: string): string =>
   refused ? `A change is not applied: ${sentence(refused)} ` : '';
 
-/**
- * Returns the message of Ready. A refused change comes first, because it makes Ready False even in the state
- * Healthy. A follower's rule may repeat the previous message, so the previous refusal is removed from it.
- */
-function readyMessage({ observed }: Facts, { message }: Decision, refused: string): string {
+function previousRefusal({ observed }: Facts): string {
   const degraded = conditionOf(observed.mysql.status, 'Degraded');
-  const earlier = degraded?.reason === 'Refused' ? degraded.message : '';
-  return refusalPrefix(refused) + message.replace(refusalPrefix(earlier), '');
+  return degraded?.reason === 'Refused' ? degraded.message : '';
 }
+
+/** Returns the decision's message. A follower's rule may repeat the previous one, which has the prefix. */
+const withoutPreviousRefusal = (facts: Facts, { message }: Decision): string =>
+  message.replace(refusalPrefix(previousRefusal(facts)), '');
 
 /**
  * Returns the Degraded condition. Replica lag makes it True even in an otherwise healthy state, such as a
@@ -88,8 +97,9 @@ function degradation(facts: Facts, { state, message }: Decision, isBroken: boole
   return drift ? ['Degraded', true, drift.reason, drift.message] : ['Degraded', false, 'AsExpected', ''];
 }
 
-function progress({ state, transitional, agentProgress }: Decision): Draft {
+function progress({ state, transitional, agentProgress }: Decision, isApplying: boolean): Draft {
   if (transitional) return ['Progressing', true, state, ''];
+  if (isApplying) return ['Progressing', true, 'ApplyingUsers', APPLYING_USERS_MESSAGE];
   return agentProgress
     ? ['Progressing', true, 'ReplacingAgents', agentProgress]
     : ['Progressing', false, 'Settled', ''];
@@ -157,7 +167,7 @@ const previousStatus = ({ observed }: Facts, type: string): Condition['status'] 
  * each status write would trigger another reconcile, endlessly.
  */
 function refusal(facts: Facts, failures: readonly Failure[]): string {
-  const { observed, users, sharing } = facts;
+  const { users, sharing } = facts;
   const now = [
     ...failures.filter((failure) => failure.name === 'Permanent').map((failure) => failure.message),
     ...Object.entries(users?.refused ?? {}).map(([field, why]) => `${field}: ${why}`),
@@ -166,10 +176,8 @@ function refusal(facts: Facts, failures: readonly Failure[]): string {
   ]
     .join('; ')
     .slice(0, MAX_MESSAGE_CHARS);
-  const before = conditionOf(observed.mysql.status, 'Degraded');
-  return before?.reason === 'Refused' && withoutIds(before.message) === withoutIds(now)
-    ? before.message
-    : now;
+  const before = previousRefusal(facts);
+  return withoutIds(before) === withoutIds(now) ? before : now;
 }
 
 /** The maximum length of the message about refused changes. An error may quote the whole object. */

@@ -101,6 +101,17 @@ export class Platform implements AsyncDisposable {
     return new Platform(await startEmbedded(parseOptions(options), recorder), recorder);
   }
 
+  get kubeconfig(): string {
+    return this.#embedded.kubeconfig;
+  }
+
+  /** Calls `listener` after every write of an object of this kind. */
+  onWrite<K extends keyof Kinds>(kind: K, listener: (object: Kinds[K]) => void): void {
+    this.#api.onChange(({ type, stored: { object } }) => {
+      if (type !== 'DELETED' && object.kind === kind) listener(object as unknown as Kinds[K]);
+    });
+  }
+
   apply(manifest: object): void {
     this.#embedded.cluster.applyYaml(JSON.stringify(manifest));
   }

@@ -1,0 +1,128 @@
+/**
+ * Tests every status that is written between an edit of spec.users and its outcome, because a pipeline that
+ * waits for Ready acts on the first one that says so. The members are simulated.
+ */
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { aConvergedStage, type Stage } from '../../test/support/stage.ts';
+import { conditionOf, type Mysql, type MysqlSpec } from '../api/mysql.ts';
+import type { WantedUsers } from '../mysql/members-interface.ts';
+
+const app = { name: 'app', owner: ['shop'] };
+const REFUSED = { name: 'bad' };
+
+/** Makes the primary refuse the user REFUSED, and postpone the databases while `state.isLocked`. */
+function withRefusals(t: TestContext, { ports: { members } }: Stage) {
+  const [report, setUsers] = [members.report.bind(members), members.setUsers.bind(members)];
+  const state = { isLocked: false, outcome: {} };
+  t.mock.method(members, 'setUsers', (...all: Parameters<typeof setUsers>) => {
+    const isRefused = (all[2] as WantedUsers).users.some(({ name }) => name === REFUSED.name);
+    state.outcome = {
+      refused: isRefused ? { 'spec.users[bad]': 'no' } : {},
+      ...(state.isLocked && { postponed: { fields: ['spec.databases[shop]'], at: 0 } }),
+    };
+    return setUsers(...all);
+  });
+  t.mock.method(members, 'report', async (...all: Parameters<typeof report>) =>
+    (await report(...all)).map((one) =>
+      one.answered && one.users
+        ? { ...one, lastingLocks: [], users: { ...one.users, ...state.outcome } }
+        : one,
+    ),
+  );
+  return state;
+}
+
+/** Returns the values that each condition takes after the edit, without repeats. `old` is for kubectl wait. */
+async function valuesAfter(stage: Stage, edit: () => unknown, reconciles = 0) {
+  const values = { Ready: [], Available: [], Degraded: [], Progressing: [] } as Record<string, string[]>;
+  edit();
+  for (let done = 0; done < (reconciles || 100); done += 1, stage.advance(500)) {
+    const { again, writes } = await stage.reconcile();
+    const { metadata, status } = stage.live('Mysql') as Mysql;
+    for (const { type, status: holds, reason, observedGeneration } of status?.conditions ?? []) {
+      const value = `${holds} ${reason}${observedGeneration === metadata.generation ? '' : ' old'}`;
+      if (values[type]?.at(-1) !== value) values[type]?.push(value);
+    }
+    if (!again && writes === 0) break;
+  }
+  return values;
+}
+
+const EDITS: Record<string, Partial<MysqlSpec>> = {
+  'a new user': { users: [app, { name: 'other' }] },
+  'a changed grant': { users: [{ ...app, owner: ['shop', 'more'] }] },
+  'a new database': { users: [app], databases: [{ name: 'shop' }] },
+};
+
+for (const [what, spec] of Object.entries(EDITS))
+  test(`Ready is False until the primary has tried ${what}, and Available and Degraded do not change`, async () => {
+    await using stage = await aConvergedStage({ users: [app] });
+    assert.deepEqual(await valuesAfter(stage, () => stage.apply(spec)), {
+      Ready: ['False Healthy', 'True Healthy'],
+      Available: ['True PrimaryWritable'],
+      Degraded: ['False AsExpected'],
+      Progressing: ['True ApplyingUsers', 'False Settled'],
+    });
+  });
+
+test('Ready is never True for a refused user, and Degraded stays True through other edits until it is removed', async (t) => {
+  await using stage = await aConvergedStage({ users: [app] });
+  withRefusals(t, stage);
+  const after = async (...users: NonNullable<MysqlSpec['users']>) => {
+    const { Ready, Degraded } = await valuesAfter(stage, () => stage.apply({ users }));
+    return [Ready, Degraded];
+  };
+  assert.deepEqual(await after(app, REFUSED), [['False Healthy'], ['False AsExpected', 'True Refused']]);
+  assert.deepEqual(await after(app, REFUSED, { name: 'other' }), [['False Healthy'], ['True Refused']]);
+  assert.deepEqual(await after(app), [
+    ['False Healthy', 'True Healthy'],
+    ['True Refused', 'False AsExpected'],
+  ]);
+});
+
+test('Ready is False while a brief lock postpones the change of a database', async (t) => {
+  await using stage = await aConvergedStage({ users: [app] });
+  const server = withRefusals(t, stage);
+  server.isLocked = true;
+  const edit = () => stage.apply({ users: [app], databases: [{ name: 'shop' }] });
+  assert.deepEqual((await valuesAfter(stage, edit, 4)).Ready, ['False Healthy']);
+  server.isLocked = false;
+  assert.equal((await valuesAfter(stage, () => undefined)).Ready?.at(-1), 'True Healthy');
+});
+
+test('Ready stays True through a new password in the Secret, and through an edit that leaves the users alone', async () => {
+  await using stage = await aConvergedStage({ users: [app] });
+  const { api } = stage.cluster;
+  const rotate = () =>
+    api.patch(api.kindOf('v1', 'Secret'), 'default', 'db-credentials', 'merge', {
+      stringData: { 'password.app': 'Another-pw-1' },
+    });
+  assert.deepEqual((await valuesAfter(stage, rotate)).Ready, ['True Healthy']);
+  assert.equal(atob(stage.live('Secret', 'db-app').data.password), 'Another-pw-1');
+  const edit = () => stage.apply({ users: [app], primary: 0 });
+  assert.deepEqual((await valuesAfter(stage, edit)).Ready, ['True Healthy']);
+});
+
+test('a read-only Mysql is Ready although its users wait, and says that they do', async () => {
+  await using stage = await aConvergedStage({ readOnly: true });
+  const { Ready } = await valuesAfter(stage, () => stage.apply({ readOnly: true, users: [app] }));
+  assert.deepEqual(Ready, ['True ReadOnly']);
+  const { message = '' } = conditionOf((stage.live('Mysql') as Mysql).status, 'Ready') ?? {};
+  assert.match(message, /applied once the Mysql accepts writes/);
+});
+
+test('Ready stays True while an edit wakes a sleeping Mysql, but at the earlier generation', async (t) => {
+  const sleep = { afterIdle: '1m' };
+  await using stage = await aConvergedStage({ sleep, users: [app] });
+  withRefusals(t, stage);
+  stage.advance(60_000);
+  assert.equal((await stage.converged()).state, 'Asleep');
+  const { Ready = [] } = await valuesAfter(stage, () => stage.apply({ sleep, users: [app, REFUSED] }));
+  assert.equal(Ready[0], 'True Waking old');
+  assert.deepEqual(
+    Ready.filter((value) => /^True \w+$/.test(value)),
+    [],
+  );
+  assert.equal(Ready.at(-1), 'False Healthy');
+});

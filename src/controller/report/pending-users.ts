@@ -1,0 +1,46 @@
+/**
+ * Tells the conditions that spec.users and spec.databases still wait for the primary. A pipeline that waits
+ * for Ready must not go on before the server has accepted or refused them.
+ */
+import { conditionOf } from '../../api/mysql.ts';
+import { TRAITS } from '../../api/state-traits.ts';
+import type { Decision } from '../decide/decision.ts';
+import type { Facts } from '../facts/facts.ts';
+
+export const APPLYING_USERS_MESSAGE = 'spec.users and spec.databases are being applied.';
+
+/** `facts.users` is also undefined for a new user, until its password is in the credentials Secret. */
+function isPending({ users, spec }: Facts): boolean {
+  if (users) return !users.areSet || users.isPostponed;
+  return (spec.users?.length ?? 0) + (spec.databases?.length ?? 0) > 0;
+}
+
+/**
+ * True if the primary is about to get the users and databases, so that its refusals are not known yet. A
+ * read-only Mysql or a follower gets them only once it accepts writes, and says so in the message of Ready.
+ */
+export const awaitsUsers = (facts: Facts): boolean =>
+  isPending(facts) && !facts.readOnly && facts.primary?.report !== undefined;
+
+/**
+ * True if only the users and databases keep the Mysql from being Ready. A new password in a Secret does not
+ * count, because it starts no generation for which anybody could wait.
+ */
+export function isApplyingUsers(facts: Facts, { state }: Decision): boolean {
+  const { metadata, status } = facts.observed.mysql;
+  const ready = conditionOf(status, 'Ready');
+  const wasReady =
+    ready?.status === 'True' && ready.reason === state && ready.observedGeneration === metadata.generation;
+  return state === 'Healthy' && awaitsUsers(facts) && !wasReady;
+}
+
+/**
+ * Returns the generation of which Ready speaks. Ready stays True while an edit wakes a sleeping Mysql, so it
+ * keeps the earlier generation until the users and databases are tried. `kubectl wait` honours that field.
+ */
+export function readyGeneration(facts: Facts, { state }: Decision): number | undefined {
+  const { mysql, sleepRecord } = facts.observed;
+  const { generation } = mysql.metadata;
+  const isBehind = TRAITS[state].isOfSleep && sleepRecord?.generation !== generation && isPending(facts);
+  return (isBehind && conditionOf(mysql.status, 'Ready')?.observedGeneration) || generation;
+}
