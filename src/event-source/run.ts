@@ -1,6 +1,7 @@
 /**
  * Runs a source's pod: it follows the log, records how far it has come, and tells the reconciler its state.
  */
+
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -8,6 +9,7 @@ import type { ConfigMap } from 'kubernetes-types/core/v1.d.ts';
 import { positionIn, reportIn } from '../api/source-record.ts';
 import type { Live } from '../kubernetes/client-interface.ts';
 import type { Send } from '../kubernetes/request.ts';
+import { anySignal } from '../util/any-signal.ts';
 import { messageOf } from '../util/error-message.ts';
 import type { Log } from '../util/log-types.ts';
 import { type FollowerOptions, PrimaryFollower, TIMING } from './follow-primary.ts';
@@ -102,8 +104,8 @@ async function beActive(
   await save();
 
   const takenOver = new AbortController();
-  const lost = AbortSignal.any([takenOver.signal, ...(lease ? [lease.signal] : [])]);
-  const signal = AbortSignal.any([ending, lost]);
+  const lost = anySignal([takenOver.signal, ...(lease ? [lease.signal] : [])]);
+  const signal = anySignal([ending, lost]);
   const following = follower.run(signal);
   const notifier = new Notifier(settings);
   let failure = '';

@@ -3,6 +3,7 @@
  * another container of the pod. Each request is written to a file and announced by a line in a named pipe.
  * Only one request runs at a time.
  */
+
 import {
   closeSync,
   constants,
@@ -17,6 +18,7 @@ import {
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Permanent } from '../errors.ts';
+import { anySignal } from '../util/any-signal.ts';
 
 const POLL_MS = 50;
 const WATCH_MS = 500;
@@ -43,7 +45,7 @@ export class MysqldContainerClient {
   }
 
   private constructor(folder: string, signal: AbortSignal) {
-    this.signal = AbortSignal.any([signal, this.#ended.signal]);
+    this.signal = anySignal([signal, this.#ended.signal]);
     this.#folder = folder;
     this.#pipe = this.#openPipe();
     this.#notify();

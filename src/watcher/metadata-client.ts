@@ -1,9 +1,11 @@
 /** Lists and watches the metadata of objects in all namespaces. */
+
 import { Permanent, Retryable } from '../errors.ts';
 import type { Credentials } from '../kubernetes/credentials.ts';
 import { type Send, sender } from '../kubernetes/request.ts';
 import { collectionPath } from '../kubernetes/resource-paths.ts';
 import { labelSelectorOf, type WatchedResource } from '../runtime/event/watched-resources.ts';
+import { anySignal } from '../util/any-signal.ts';
 import type { Context } from './context.ts';
 import { openWatch } from './open-watch.ts';
 
@@ -80,7 +82,7 @@ export class MetadataClient {
   }
 
   #deadline(ms: number): AbortSignal {
-    return AbortSignal.any([this.#context.signal, AbortSignal.timeout(ms)]);
+    return anySignal([this.#context.signal, AbortSignal.timeout(ms)]);
   }
 }
 

@@ -2,6 +2,7 @@
  * Sends the Kubernetes API requests and the SQL with which a newly elected primary moves the pods' role
  * labels.
  */
+
 import { Agent, type RequestOptions } from 'node:https';
 import { isIPv6 } from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -11,6 +12,7 @@ import type { Failure } from '../../errors.ts';
 import { type Request, sender } from '../../kubernetes/request.ts';
 import { objectPath } from '../../kubernetes/resource-paths.ts';
 import type { Sql } from '../../mysql/sql/queryable.ts';
+import { anySignal } from '../../util/any-signal.ts';
 import { ApiError, type ProvenView, type RoutingApi } from '../tasks/patch-role-labels.ts';
 import type { RoleLabelsPort } from '../tasks/relabel-pods-on-election.ts';
 import { readLine, readText } from './pod-local-file-io.ts';
@@ -100,7 +102,7 @@ function apiOf(
   const server = new URL(`https://${isIPv6(host) ? `[${host}]` : host}:${port}`);
   const send = sender({ server, options: async () => options });
   const call = (request: Request): Promise<unknown> =>
-    send(request, AbortSignal.any([signal, AbortSignal.timeout(REQUEST_TIMEOUT_MS)])).catch(
+    send(request, anySignal([signal, AbortSignal.timeout(REQUEST_TIMEOUT_MS)])).catch(
       ({ message, code }: Failure) => {
         throw new ApiError(message, code);
       },

@@ -2,6 +2,7 @@
  * The last step of a backup. It streams the cloned data from the volume to the bucket, and prunes old
  * backups.
  */
+
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -12,6 +13,7 @@ import {
   isMissingFromBackups,
   type TableWithEngine,
 } from '../../mysql/report/tables-not-backed-up.ts';
+import { anySignal } from '../../util/any-signal.ts';
 import { type BackupJobContext, SHARED } from '../job/context-and-shared-paths.ts';
 import { formatDuration, formatSize, Progress } from '../job/log-transfer-progress.ts';
 import { factOf, initOnlyVariablesIn, readFacts, type ServerFacts } from '../job/parse-server-facts-file.ts';
@@ -154,7 +156,7 @@ async function cleanUp(
   name: string,
   error: unknown,
 ): Promise<void> {
-  const limit = AbortSignal.any([job.signal, AbortSignal.timeout(CLEANUP_TIMEOUT_MS)]);
+  const limit = anySignal([job.signal, AbortSignal.timeout(CLEANUP_TIMEOUT_MS)]);
   // If this deletion fails, a later backup prunes the leftovers once they are a day old.
   await catalogue.remove(name, limit).catch(() => undefined);
   // Pruning normally follows only a successful backup. Prune after a refusal too, because a full store would

@@ -2,6 +2,7 @@
 
 import type { MysqlRef } from '../../api/object-names-labels-and-ports.ts';
 import { Permanent } from '../../errors.ts';
+import { anySignal } from '../../util/any-signal.ts';
 import type { Store } from '../store/store.ts';
 import { folderOf, MANIFEST, namePrefixAt, startOf } from './backup-object-names.ts';
 import { readDocument } from './download-json-document.ts';
@@ -128,7 +129,7 @@ export class Catalogue {
    */
   async neighbours(signal: AbortSignal): Promise<readonly string[]> {
     const found = new Set<string>();
-    const limit = AbortSignal.any([signal, AbortSignal.timeout(NEIGHBOURS_TIMEOUT_MS)]);
+    const limit = anySignal([signal, AbortSignal.timeout(NEIGHBOURS_TIMEOUT_MS)]);
     try {
       for await (const { key } of this.#store.list('', limit)) {
         const [, cluster] = /^(.+)\/backups\/[^/]+\/manifest\.json$/.exec(key) ?? [];

@@ -2,7 +2,9 @@
  * Downloads a JSON document from the bucket. Others may write to the bucket, so the size and the download
  * time are limited.
  */
+
 import { Permanent } from '../../errors.ts';
+import { anySignal } from '../../util/any-signal.ts';
 import { readAtMost } from '../store/response-limits.ts';
 import { type Store, StoreError } from '../store/store.ts';
 
@@ -32,7 +34,7 @@ export async function readDocument(
     TIMEOUT_MINUTES * 60_000,
   ).unref();
   try {
-    const bytes = await readAtMost(store.get(key, AbortSignal.any([signal, late.signal])), maxBytes);
+    const bytes = await readAtMost(store.get(key, anySignal([signal, late.signal])), maxBytes);
     const values = maxBytes / BYTES_PER_VALUE;
     if (bytes && valuesIn(bytes) <= values) return bytes.toString();
     throw new Permanent(`${key} is damaged: it has more than ${maxBytes} bytes or ${values} values`);

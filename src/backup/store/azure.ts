@@ -2,8 +2,10 @@
  * The Store implementation for Azure Blob Storage. It avoids the SDK's uploadStream, whose blocks would have
  * neither our retries nor Content-MD5.
  */
+
 import { createHash, randomBytes } from 'node:crypto';
 import type { BlobItem, BlockBlobClient, ContainerClient } from '@azure/storage-blob';
+import { anySignal } from '../../util/any-signal.ts';
 import { type Call, type ContainerAccess, callAzure, PAGE_SIZE } from './azure-client.ts';
 import { MIN_PROGRESS_BYTES } from './http-client.ts';
 import { type Page, paginate } from './response-limits.ts';
@@ -40,7 +42,7 @@ export class AzureStore implements Store {
   async upload(key: string, body: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
     const { part: size, buffers } = this.#options;
     const stop = new AbortController();
-    const either = AbortSignal.any([signal, stop.signal]);
+    const either = anySignal([signal, stop.signal]);
     const sent: Promise<string>[] = [];
     let bytes = 0;
     try {

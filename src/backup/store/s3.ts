@@ -2,7 +2,9 @@
  * The Store implementation for S3. Uploads reuse one or two buffers, unlike the SDK's lib-storage, which
  * allocates each part.
  */
+
 import { unescape as decoded } from 'node:querystring';
+import { anySignal } from '../../util/any-signal.ts';
 import type { ExpectedResponse } from './aws-request-handler.ts';
 import { MIN_PROGRESS_BYTES } from './http-client.ts';
 import { MAX_PAGE_BYTES, type Page, paginate } from './response-limits.ts';
@@ -46,7 +48,7 @@ export class S3Store implements Store {
   async upload(key: string, body: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
     const { part: size, buffers } = this.#options;
     const stop = new AbortController();
-    const either = AbortSignal.any([signal, stop.signal]);
+    const either = anySignal([signal, stop.signal]);
     const sent: Promise<string>[] = [];
     let uploadId: string | undefined;
     let bytes = 0;

@@ -16,6 +16,7 @@ import { type Labels, matchesLabelSelector } from '../../kubernetes/match-label-
 import { compareVersions } from '../../mysql/dialect-for-version.ts';
 import { memberOf } from '../../mysql/member-from-pod.ts';
 import type { Member, MemberReport, Members } from '../../mysql/members-interface.ts';
+import { anySignal } from '../../util/any-signal.ts';
 import type { Observed } from './observed.ts';
 
 /** The timeout for listing NetworkPolicies. It is short because recovery from an outage may be waiting. */
@@ -73,12 +74,7 @@ function policiesAdmit({ mysql, pods }: Observed, cluster: Cluster, signal: Abor
   const { namespace } = mysql.metadata;
   const members = pods.map(({ metadata }) => metadata.labels ?? {});
   const list = () =>
-    cluster.list(
-      'NetworkPolicy',
-      namespace,
-      {},
-      AbortSignal.any([signal, AbortSignal.timeout(LIST_TIMEOUT_MS)]),
-    );
+    cluster.list('NetworkPolicy', namespace, {}, anySignal([signal, AbortSignal.timeout(LIST_TIMEOUT_MS)]));
   // Retry once. A failure makes the member replicate on another port until it restarts, which one lost
   // request should not cause.
   return list()

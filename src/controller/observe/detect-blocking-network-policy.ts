@@ -1,7 +1,9 @@
 /** Finds out whether a NetworkPolicy could be the reason why no member responds. */
+
 import type { Cluster } from '../../kubernetes/client-interface.ts';
 import { matchesLabelSelector } from '../../kubernetes/match-label-selector.ts';
 import type { MemberReport } from '../../mysql/members-interface.ts';
+import { anySignal } from '../../util/any-signal.ts';
 import type { Observed } from './observed.ts';
 
 /**
@@ -23,7 +25,7 @@ export async function mayBeBlockedByNetworkPolicy(
   signal: AbortSignal,
 ): Promise<boolean> {
   if (reports.length === 0 || reports.some(hasReplied)) return false;
-  const deadline = AbortSignal.any([signal, AbortSignal.timeout(LIST_TIMEOUT_MS)]);
+  const deadline = anySignal([signal, AbortSignal.timeout(LIST_TIMEOUT_MS)]);
   const policies = await cluster
     .list('NetworkPolicy', mysql.metadata.namespace, {}, deadline)
     .catch(() => []);

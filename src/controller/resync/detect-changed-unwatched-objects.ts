@@ -1,12 +1,14 @@
 /**
  * Finds the Mysqls whose Secrets or other unwatched objects have changed, with one request for each object.
  */
+
 import type { MysqlDatabase } from '../../api/database.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { type MysqlRef, refOf } from '../../api/object-names-labels-and-ports.ts';
 import { asFailure, type Failure } from '../../errors.ts';
 import type { Cluster } from '../../kubernetes/client-interface.ts';
 import { compareVersions } from '../../kubernetes/track-unwatched-object-versions.ts';
+import { anySignal } from '../../util/any-signal.ts';
 import { forEachConcurrently } from '../../util/for-each-concurrently.ts';
 
 /**
@@ -48,7 +50,7 @@ export class UnwatchedChangeDetector {
 
   async compare(cluster: Cluster, deadline: AbortSignal): Promise<Compared> {
     const result: Compared = { changed: new Set(), uncompared: 0 };
-    const signal = AbortSignal.any([deadline, AbortSignal.timeout(BUDGET_MS)]);
+    const signal = anySignal([deadline, AbortSignal.timeout(BUDGET_MS)]);
     await forEachConcurrently(this.#recorded, async ({ mysql, namespace, json }) => {
       if (result.changed.has(mysql)) return;
       try {

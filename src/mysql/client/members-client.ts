@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { adminPortOf, GROUP_PORT_57, SQL_PORT } from '../../api/object-names-labels-and-ports.ts';
 import { Permanent, Retryable } from '../../errors.ts';
+import { anySignal } from '../../util/any-signal.ts';
 import { withTimeout } from '../../util/with-timeout.ts';
 import { ACCOUNTS_REPLY_LIMIT_BYTES, setUsers } from '../accounts/apply-users-and-databases.ts';
 import { acceptsPassword } from '../accounts/check-login.ts';
@@ -484,7 +485,7 @@ export class MysqlMembers implements Members {
     return await withMemberSession(
       target,
       longest,
-      AbortSignal.any([limit.signal, ...(signal ? [signal] : [])]),
+      anySignal([limit.signal, ...(signal ? [signal] : [])]),
       work,
     );
   }

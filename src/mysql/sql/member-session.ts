@@ -1,6 +1,7 @@
 /** Runs work in a time-limited session on a member, whose version and SQL dialect are detected first. */
 
 import { Retryable } from '../../errors.ts';
+import { anySignal } from '../../util/any-signal.ts';
 import { dialectFor } from '../dialect-for-version.ts';
 import type { Dialect } from '../dialects/dialect.ts';
 import { connect, type Target } from './connect.ts';
@@ -28,7 +29,7 @@ export async function withMemberSession<T>(
 ): Promise<T> {
   // Load the driver first, so that loading does not count towards the timeout.
   await loadDriver();
-  const limits = AbortSignal.any([AbortSignal.timeout(timeLimit), ...(signal ? [signal] : [])]);
+  const limits = anySignal([AbortSignal.timeout(timeLimit), ...(signal ? [signal] : [])]);
   const late = () => new Retryable(`${target.name}: no answer in time`);
   if (limits.aborted) throw late();
   const ended = Promise.withResolvers<never>();

@@ -16,6 +16,7 @@ import { MAX_TABLES } from '../../../mysql/checksum/survey-writes.ts';
 import { shownTable } from '../../../mysql/sql/catalog.ts';
 import type { Row, Sql } from '../../../mysql/sql/queryable.ts';
 import { Session } from '../../../mysql/sql/session.ts';
+import { anySignal } from '../../../util/any-signal.ts';
 import type { MemberComparisonPort } from '../../tasks/unlogged/compare-member-data.ts';
 import { peerLogin } from '../peer-login.ts';
 import { readLine } from '../pod-local-file-io.ts';
@@ -82,7 +83,7 @@ export const memberComparisonPort = ({ server, folders, pod }: PodContext): Memb
       throw new Error(`MySQL ${server.version} has no certificate that the agent can verify`);
     const members = await server.inSession(signal, (sql) => findMembers(sql, uuids));
     const ended = new AbortController();
-    const session = { timeout: LOGIN_TIMEOUT_MS, signal: AbortSignal.any([signal, ended.signal]) };
+    const session = { timeout: LOGIN_TIMEOUT_MS, signal: anySignal([signal, ended.signal]) };
     try {
       const servers = new Map<Server, string>();
       for (const member of members) {

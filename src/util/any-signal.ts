@@ -1,0 +1,24 @@
+/**
+ * Combines abort signals without the leak of `AbortSignal.any`. Node 24 keeps every signal with a timeout that
+ * is passed to that function, until the signal's own timer fires. It therefore keeps one for ever that has
+ * fired already, or that is itself combined from a timeout.
+ */
+
+/** The signals from which each result was combined. They are held weakly, as Node holds them. */
+const originals = new WeakMap<AbortSignal, readonly WeakRef<AbortSignal>[]>();
+
+const originalsOf = (signal: AbortSignal): AbortSignal[] =>
+  originals.get(signal)?.flatMap((original) => original.deref() ?? []) ?? [signal];
+
+/** Returns a signal that aborts with the first of `signals`, and with its reason. */
+export function anySignal(signals: readonly AbortSignal[]): AbortSignal {
+  const aborted = signals.find((signal) => signal.aborted);
+  if (aborted) return AbortSignal.abort(aborted.reason);
+  const flat = signals.flatMap(originalsOf);
+  const combined = AbortSignal.any(flat);
+  originals.set(
+    combined,
+    flat.map((signal) => new WeakRef(signal)),
+  );
+  return combined;
+}
