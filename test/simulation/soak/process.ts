@@ -6,19 +6,25 @@ import type { Members } from '../../../src/mysql/members-interface.ts';
 import { nodeOptions } from '../../support/node-options.ts';
 import type { Measured } from './function.ts';
 import { answer, type Call } from './members.ts';
+import type { RealServer } from './real-sessions.ts';
 
 export interface FunctionProcess extends AsyncDisposable {
   readonly sink: string;
   /** Returns the process's memory, CPU time and handles. Rejects if the process has exited. */
-  measure(): Promise<Measured>;
+  measure(collectsGarbage?: boolean): Promise<Measured>;
   /** Kills the reconciler's process, so that a test can check that the soak test notices. */
   kill(): void;
 }
 
 type Message = Call | { readonly port: number } | { readonly measured: Measured };
 
-export async function startProcess(api: string, members: Members): Promise<FunctionProcess> {
-  const child = fork(fileURLToPath(new URL('function.ts', import.meta.url)), [api], {
+export async function startProcess(
+  api: string,
+  members: Members,
+  real?: RealServer,
+): Promise<FunctionProcess> {
+  const args = real ? [api, JSON.stringify(real)] : [api];
+  const child = fork(fileURLToPath(new URL('function.ts', import.meta.url)), args, {
     serialization: 'advanced',
     execArgv: ['--expose-gc', ...nodeOptions('reconcile').split(' ')],
   });
@@ -46,9 +52,9 @@ export async function startProcess(api: string, members: Members): Promise<Funct
   const { port } = await next('port');
   return {
     sink: `http://127.0.0.1:${port}/`,
-    measure: async () => {
+    measure: async (collectsGarbage = true) => {
       const reply = next('measured');
-      if (child.connected) child.send({ measure: true });
+      if (child.connected) child.send({ measure: collectsGarbage });
       return (await reply).measured;
     },
     kill: () => void child.kill('SIGKILL'),

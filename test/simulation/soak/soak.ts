@@ -20,6 +20,7 @@ import { applyMysql, primaryOf } from '../../support/user-actions.ts';
 import { Auditor } from './auditor.ts';
 import type { Measured } from './function.ts';
 import { type FunctionProcess, startProcess } from './process.ts';
+import type { RealServer } from './real-sessions.ts';
 import { slopeOf } from './slope.ts';
 import { chosen } from './turns.ts';
 
@@ -30,6 +31,13 @@ export interface SoakOptions {
    * completed.
    */
   readonly leastTurns?: number;
+  /** The soak test also runs longer while this returns true. */
+  readonly goesOn?: () => boolean;
+  /**
+   * A server that the reconciler also logs in to for each report. No garbage collection is forced then, so
+   * that the process's memory is as in its pod.
+   */
+  readonly realServer?: RealServer;
   readonly mysqls: number;
   readonly seed: number;
   /** The seconds within which a Mysql must converge after a random change has ended. */
@@ -123,7 +131,7 @@ export async function soak(options: SoakOptions): Promise<SoakReport> {
   for (const name of new Set(refs.map(({ namespace }) => namespace)))
     cluster.applyYaml(JSON.stringify({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } }));
   cleanup.defer(cluster.run());
-  const server = cleanup.use(await startProcess(api.url, cluster.members));
+  const server = cleanup.use(await startProcess(api.url, cluster.members, options.realServer));
 
   const post = async ({ headers, body }: AdapterRequest): Promise<number> => {
     counts.sent += 1;
@@ -189,7 +197,7 @@ export async function soak(options: SoakOptions): Promise<SoakReport> {
   };
   const sampling = setInterval(() => {
     const hours = elapsed() / 60;
-    server.measure().then((measured) => samples.push({ hours, measured }), noteMissed);
+    server.measure(!options.realServer).then((measured) => samples.push({ hours, measured }), noteMissed);
   }, SAMPLE_EVERY);
   cleanup.defer(() => clearInterval(sampling));
 
@@ -218,7 +226,8 @@ export async function soak(options: SoakOptions): Promise<SoakReport> {
     if (seconds !== undefined) took.push(seconds);
   };
   let reported = 0;
-  while (elapsed() < options.minutes || took.length + missed.length < (options.leastTurns ?? 0)) {
+  const lacksTurns = () => took.length + missed.length < (options.leastTurns ?? 0);
+  while (elapsed() < options.minutes || lacksTurns() || options.goesOn?.()) {
     const ref = random.pick(refs);
     const key = refKey(ref);
     if (!busy.has(key) && busy.size < mysqls * BUSY)
