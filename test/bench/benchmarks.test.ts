@@ -195,6 +195,13 @@ test("npm run bench:source prints a source's rate, latency and memory, and its l
   assert.deepEqual([changes >= 1_000, wrongRows], [true, 0]);
 });
 
+test("npm run bench:reconciler prints the reconciler's memory after each fifth of its reconciles", {
+  skip: noMysqld,
+}, async () => {
+  const { stages, ratio } = JSON.parse(await lastLineOf('bench:reconciler', '--reconciles 100 --mysqls 1'));
+  assert.deepEqual([stages.length, leavesOf(stages).every(Number.isFinite), ratio > 0], [5, true, true]);
+});
+
 test('npm run bench:comparison prints the time to find a wrong row, and the cost under load and at rest', {
   skip: noMysqld || noSysbench,
 }, async () => {
