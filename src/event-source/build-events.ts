@@ -11,12 +11,15 @@ import type { DecodedRow } from './values/row-encoder.ts';
 
 export type EventKind = keyof typeof SOURCE_EVENT_TYPES;
 
-/** A CloudEvent in the binary mode of HTTP. */
+/** A CloudEvent in HTTP binary content mode: its attributes are headers, and its data is the body. */
 export interface OutgoingEvent {
   readonly id: string;
-  /** What a skip refers to. It is the id, unless the event gets another one when it is sent again. */
+  /**
+   * The value from which the event's skip id is derived, so it must not change when the event is sent again.
+   * It equals `id`, except for a backfill's events, which get new ids each time their rows are read.
+   */
   readonly identity: string;
-  /** The names and the values of the headers, in turn. */
+  /** The HTTP headers as a flat list: name, value, name, value. */
   readonly headers: readonly string[];
   readonly body: string;
 }
@@ -38,7 +41,10 @@ interface Names {
 const OPERATIONS = { insert: 'c', update: 'u', delete: 'd', read: 'r', truncate: 't', ddl: 'ddl' } as const;
 const MAX_CACHED_HEADERS = 1_000;
 
-/** A header holds only printable ASCII, so the HTTP binding of CloudEvents encodes the rest with percents. */
+/**
+ * Percent-encodes text for an HTTP header, as the CloudEvents HTTP binding requires for spaces, quotes,
+ * percent signs and everything outside printable ASCII.
+ */
 export const headerText = (text: string): string =>
   text.toWellFormed().replace(/[^!#$&-~]+/gu, (characters) => encodeURIComponent(characters));
 
@@ -47,7 +53,8 @@ export const subjectOf = ({ database, table }: Names): string =>
   headerText(table === undefined ? database : `${database}.${table}`);
 
 /**
- * `cause` is the transaction of a change, or the id of a backfill and the time at which it has read the row.
+ * Returns the subject, time and `source` field for a table's events. `cause` is the transaction that changed
+ * the rows, or a backfill's id and the time at which it read them, in microseconds since the epoch.
  */
 export function originOf(
   names: Names,
@@ -63,8 +70,9 @@ export function originOf(
 }
 
 /**
- * Returns a change's id without its number. Every member logs the rows of one table in the same order, so the
- * id is the same on each. The timeline is part of it, because a restored Mysql uses GTIDs again.
+ * Returns the prefix of the ids of a transaction's events about one table. The caller appends the event's
+ * number. Every member logs the rows of one table in the same order, so the id is the same on each. The
+ * prefix has the timeline, an id that changes with each restore, because a restored Mysql reuses GTIDs.
  */
 export const idPrefixOf = (timeline: string, transaction: Transaction, subject: string): string =>
   `${timeline}/${gtidOf(transaction)}/${subject}/`;
@@ -93,7 +101,8 @@ export class EventBuilder {
     origin: Origin,
     { encoder, before, after, key }: DecodedRow,
   ): OutgoingEvent {
-    // The header has only a checksum of the key, because a key can be long and proxies log headers.
+    // The partition key has only a checksum of the primary key, because a primary key can be long, and
+    // because proxies log headers.
     const partition = this.#partitionsByRow && encoder.sendsKey ? `/${crc32(key ?? '').toString(16)}` : '';
     return this.#build(id, kind, origin, encoder.fieldsOf(before, after, key), partition);
   }
@@ -103,7 +112,10 @@ export class EventBuilder {
     return this.#build(id, kindOfDdl(ddl), origin, JSON.stringify(fields).slice(1, -1), '');
   }
 
-  /** The data is joined as text, because its values already are JSON and parsing could round them. */
+  /**
+   * Builds an event. Its body is concatenated as text, because the values are JSON text already, and parsing
+   * them could round numbers.
+   */
   #build(
     id: string,
     kind: EventKind,
@@ -117,7 +129,10 @@ export class EventBuilder {
     return { id, identity: id, headers, body };
   }
 
-  /** The SDK builds these only once, because it takes longer than decoding a row. */
+  /**
+   * Returns the headers that all events of one kind and subject share. They are cached, because the
+   * CloudEvents SDK takes longer to build them than the source takes to decode a row.
+   */
   #commonHeaders(kind: EventKind, subject: string): readonly string[] {
     const known = this.#headers.get(`${kind} ${subject}`);
     if (known) return known;

@@ -1,6 +1,6 @@
 /**
- * Checks that the primary's log continues from a source's position. If the primary has purged transactions
- * that the source still needs, this finds another member that has them.
+ * Checks that the source can resume from its position in the primary's binary log. If the primary has purged
+ * transactions that the source has not read, this looks for another member whose log still has them.
  */
 import { timelineOf } from '../mysql/group/timeline-marker-gtids.ts';
 import {
@@ -33,7 +33,8 @@ export const positionLost = (record: string): Stop =>
   new Stop('PositionLost', stopId(record), "The source's position was deleted or damaged.", FROM_NOW, true);
 
 /**
- * The primary lacks transactions that the source has read. A new one does until it has applied its backlog.
+ * The primary has not applied all transactions that the source has read. That is normal right after a
+ * failover, until the new primary has applied its backlog.
  */
 export class PrimaryBehind extends Error {}
 
@@ -63,8 +64,10 @@ export function discontinuity(
 }
 
 /**
- * Returns a member that has the logs of transactions that the primary lacks, as after its clone. Otherwise it
- * returns the transactions that no member that answers has.
+ * Returns a member whose binary log has all of `missing`, the unread transactions that the primary has
+ * purged. A primary that was cloned, for example, has no log from before the clone. If there is no such
+ * member, it returns the smallest part of `missing` that a member has purged, and the names of the
+ * unreachable members.
  */
 export async function findLogs(
   missing: GtidSet,

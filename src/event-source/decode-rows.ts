@@ -1,4 +1,4 @@
-/** Decodes the rows of the binary log, without the columns that are hidden. */
+/** Decodes the rows of the binary log, without the hidden columns, which are those that the spec excludes. */
 import { TYPE_AT } from '../mysql/binlog/event-format.ts';
 import {
   PARTIAL_UPDATE,
@@ -17,7 +17,10 @@ import { ColumnsExposed } from './stop.ts';
 import { type DecodedRow, decodedRow, type Layout, layoutInLog, RowEncoder } from './values/row-encoder.ts';
 import type { Charsets } from './values/text.ts';
 
-/** Throws ColumnsExposed if a column would be sent that may hold hidden values. */
+/**
+ * Returns an encoder for a table's rows that omits the columns that `rules` hide. Throws ColumnsExposed if it
+ * would send a column that may hold excluded values after a rename or a copy.
+ */
 export function encoderUnder(rules: ColumnRules, table: TableRef, layout: Layout): RowEncoder {
   const exposed = rules.exposedAmong(
     table,
@@ -30,7 +33,10 @@ export function encoderUnder(rules: ColumnRules, table: TableRef, layout: Layout
 
 export const kindOf = ({ event }: RowsEntry): RowKind => ROW_KINDS[event.readUInt8(TYPE_AT)] ?? 'update';
 
-/** Yields the undecoded rows of a row event. Throws if they cannot be told apart. */
+/**
+ * Yields the undecoded rows of a row event, and throws if the event cannot be split into rows. An event that
+ * is too large yields one empty placeholder, which `RowDecoder.decode` rejects.
+ */
 export const rowsOf = ({ event, map, isTooLarge }: RowsEntry): Iterable<RowChange> =>
   isTooLarge ? [{}] : rowsIn(event, map);
 
@@ -42,7 +48,10 @@ export class RowDecoder {
     this.#charsets = charsets;
   }
 
-  /** Returns a promise only if the server has to convert a value. Throws if one cannot be decoded. */
+  /**
+   * Decodes a row's values to JSON text, and throws if one cannot be decoded. The result is a promise only if
+   * MySQL has to convert text from another character set.
+   */
   decode(
     { map, event, isTooLarge }: RowsEntry,
     row: RowChange,

@@ -6,7 +6,9 @@ import type { OutgoingEvent } from './build-events.ts';
 import { explanationOf, MAX_EXPLAINED_BYTES } from './delivery/explain-response.ts';
 
 export interface Destination extends SinkAddress {
-  /** Reads the further headers of each request, whose values are secret. */
+  /**
+   * Reads the extra HTTP headers for each request from the sink's Secret. Their values must not be logged.
+   */
   readonly readHeaders?: (() => Readonly<Record<string, string>>) | undefined;
 }
 
@@ -22,7 +24,7 @@ const MAX_RETRY_AFTER_MS = 300_000;
 const HEADERS_MS = 10_000;
 /** Matches the headers that belong to the event or to the connection, and that a Secret cannot set. */
 const RESERVED = /^(ce-|content-|(host|connection|transfer-encoding)$)/i;
-/** The codes of a connection that the other end has closed. */
+/** The error codes that mean that the other end has closed the connection. */
 const CLOSED_CODES: readonly unknown[] = ['UND_ERR_SOCKET', 'ECONNRESET', 'EPIPE'];
 
 /** Returns the wait that a Retry-After header asks for, which is either in seconds or until a date. */
@@ -37,20 +39,26 @@ export class Endpoint {
   readonly #path: string;
   readonly #options: Client.Options;
   readonly #readHeaders: Destination['readHeaders'];
-  /** The clients without a request. Each open request has its own, so that a timeout ends no other. */
+  /**
+   * The idle HTTP clients. Each request uses a client of its own, because a timeout destroys the client, and
+   * that must not abort other requests.
+   */
   readonly #idle: Client[] = [];
   #headers: readonly string[] = [];
   #headersDueAt = 0;
-  /** The texts that no message may have. They include former headers, which an open request may have. */
+  /**
+   * The header values to redact from error messages. Values from before a rotation stay in the set, because a
+   * request in flight may still carry them.
+   */
   readonly #secrets: Set<string>;
 
-  /** `name` is how messages call the endpoint. */
+  /** `name` is what error messages call the endpoint, such as "the sink". */
   constructor(name: string, { url, authorities, readHeaders }: Destination) {
     const { origin, pathname, search } = new URL(url);
     [this.#name, this.#origin, this.#path] = [name, origin, pathname + search];
     this.#readHeaders = readHeaders;
     this.#secrets = new Set();
-    // `post` has one timeout for the whole request instead.
+    // Turn off undici's timeouts, because `post` sets one timeout for the whole request.
     this.#options = {
       headersTimeout: 0,
       bodyTimeout: 0,
@@ -58,7 +66,7 @@ export class Endpoint {
     };
   }
 
-  /** Resolves with undefined if the endpoint has taken the event. */
+  /** Posts an event. Resolves with undefined if the endpoint accepts it, and otherwise with the failure. */
   async post(event: OutgoingEvent, timeoutMs: number): Promise<Failure | undefined> {
     const client = this.#idle.pop() ?? new Client(this.#origin, this.#options);
     const timer = setTimeout(
@@ -68,7 +76,8 @@ export class Endpoint {
     try {
       const headers = event.headers.concat(this.#ownHeaders());
       const request = { method: 'POST', path: this.#path, headers, body: event.body };
-      // A server may close an idle connection just as it is reused, which must not use up a retry.
+      // Resend at once if the connection was closed. A server may close an idle connection just as it is
+      // reused, and that must not count against the event's retries.
       return await this.#send(client, request).catch((error: NodeJS.ErrnoException) =>
         CLOSED_CODES.includes(error.code) ? this.#send(client, request) : Promise.reject(error),
       );

@@ -54,7 +54,7 @@ async function cascadingTables(
   tables: readonly string[],
   selection: Selection,
 ): Promise<string[]> {
-  // Since MySQL 9.6, cascades are logged unless this variable leaves them to InnoDB.
+  // Since MySQL 9.6, cascades are in the binary log, unless innodb_native_foreign_keys is ON.
   const [[, native] = []] = await server.query("SHOW GLOBAL VARIABLES LIKE 'innodb_native_foreign_keys'");
   if (native === 'OFF') return [];
   const databases = new Set(tables.map((name) => quoteText(splitTable(name)[0])));

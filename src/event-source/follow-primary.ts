@@ -31,15 +31,21 @@ import { WatchedSink } from './watch-sink.ts';
 
 export const TIMING = {
   reconnectMs: 500,
-  /** How long a failure lasts before it is reported. Most failovers and cold starts of a sink are shorter. */
+  /** How long a failure must last to be reported. Most failovers and cold starts of a sink end sooner. */
   patienceMs: 10_000,
-  /** How often the source checks its primary and its ConfigMap, and whether the cause of a stop is gone. */
+  /**
+   * How often the source checks that its server is still the primary, that its ConfigMap still exists, and
+   * whether the cause of a stop is gone. A backfill also waits this long before it retries after an error.
+   */
   checkMs: 10_000,
-  /** How long a new primary may lack transactions that the source has read from the former one. */
+  /**
+   * How long a new primary may take to apply the transactions that the source has read from the old one.
+   * After that, the source considers them lost, and stops with MysqlRestored.
+   */
   backlogMs: 60_000,
-  /** How often the position is recorded. After a kill, the events of this much time are sent again. */
+  /** How often the position is saved. If the pod is killed, the events since the last save are sent again. */
   saveMs: 1_000,
-  /** How long the lease of one of several pods lasts. */
+  /** How long a standby pod waits for the active pod to renew its lease before it takes over. */
   leaseMs: 15_000,
 };
 
@@ -49,11 +55,12 @@ export interface FollowerOptions {
   readonly log: Log;
   /**
    * The position in the source's ConfigMap, or undefined for a new source. If the position was lost, `lostIn`
-   * has the ConfigMap's UID and the unusable value, from which the id for a skip is derived.
+   * has the ConfigMap's UID and the unusable value. The id of the PositionLost stop is derived from them.
    */
   readonly start: Position | { readonly lostIn: string } | undefined;
   /**
-   * Records the position at once. A new source is not ready before that, because a restart would skip rows.
+   * Saves the position at once. A new source must save its starting position before it becomes ready.
+   * Otherwise a restarted pod would start at the new end of the log, and miss the changes in between.
    */
   readonly save: () => Promise<void>;
   readonly timing?: typeof TIMING;
@@ -65,9 +72,9 @@ export class PrimaryFollower {
   readonly #timing: typeof TIMING;
   readonly #progress: Progress;
   readonly #sink: WatchedSink;
-  /** The queue of the current attempt. */
+  /** The delivery queue of the current connection to the binary log. */
   #queue: DeliveryQueue | undefined;
-  /** Ends the connections of the current attempt. */
+  /** Closes the MySQL sessions of the current connection attempt, after which `run` connects again. */
   #attempt = new AbortController();
   #behindSince: number | undefined;
   /** True once the user has allowed the source to skip to the current end of the binary log. */
@@ -85,7 +92,8 @@ export class PrimaryFollower {
     this.#sink = new WatchedSink({
       ...{ settings, health, progress: this.#progress, patienceMs: timing.patienceMs },
       allowsSkip: (id) => this.position?.allowsSkip(id, settings.skip) === true,
-      // A dump that is not read would keep the member from purging its log for as long as the sink fails.
+      // Disconnect if the reader is blocked on the queue. A stalled binlog dump keeps its file open, so the
+      // member could not purge its binary log for as long as the sink fails.
       onLastingFailure: () => this.#queue?.isAwaited && this.#attempt.abort(),
     });
   }
@@ -134,7 +142,8 @@ export class PrimaryFollower {
       stop.reason,
       `${stop.message}${backfill}${stop.skipping}, run: ${skipCommand(settings, stop.id)}`,
     );
-    // These two causes can go away by themselves, and looking again sends nothing to the sink.
+    // Keep checking in these two cases: the primary may yet catch up, or an unreachable member may come back
+    // with the purged log. Such a check sends nothing to the sink.
     return staysBehind || stop.reason === 'LogPurged' ? checkMs : undefined;
   }
 
@@ -174,7 +183,10 @@ export class PrimaryFollower {
     await this.#read({ position, selection, ...from }, signal);
   }
 
-  /** Returns the position from which this server's log continues. Throws if it does not. */
+  /**
+   * Returns the position from which to read the primary's log, and saves it if it is new or has changed.
+   * Throws Stop or PrimaryBehind if the primary's transactions do not match the position.
+   */
   async #positionOn(state: ServerState, primary: Target): Promise<Position> {
     const { settings, save } = this.#options;
     if (!this.position || this.#startsAnew) {
@@ -238,7 +250,8 @@ export class PrimaryFollower {
   }
 
   /**
-   * A member that has left its group still sends heartbeats, so only a new login shows who the primary is.
+   * Logs in through the primary's Service at intervals, and aborts `attempt` if another server answers. The
+   * binlog dump cannot reveal a failover, because a member that has left its group still sends heartbeats.
    */
   async #keepChecking(uuid: string, selection: Selection, attempt: AbortController): Promise<void> {
     const { signal } = attempt;

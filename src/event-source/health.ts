@@ -7,13 +7,13 @@ import type { Position } from './position.ts';
 import { stopId } from './stop.ts';
 
 /**
- * The values to which the lag in the status is rounded down, because each change of it causes a reconcile.
+ * The steps to which the reported lag is rounded down, because each change of the report causes a reconcile.
  */
 const LAG_STEPS_SECONDS = [86_400, 21_600, 3_600, 900, 300, 60, 30, 10];
-/** How often the progress of a backfill changes in the report, for the same reason. */
+/** How often the report updates a backfill's progress. This too limits the number of reconciles. */
 const PROGRESS_MS = 10_000;
 const HOUR_MS = 3_600_000;
-/** How long the warning about the dead-letter sink stays after the hour of its last event. */
+/** How long the warning about dead-lettered events stays, from the full hour after the last such event. */
 const DEAD_LETTERS_MS = 24 * HOUR_MS;
 
 type Settings = SourceSettings & { readonly pod: string };
@@ -21,9 +21,12 @@ type Settings = SourceSettings & { readonly pod: string };
 export class Health {
   readonly counts = { events: 0, retries: 0, deadLetters: 0 };
   warnings: readonly string[] = [];
-  /** The commit time of the oldest transaction that is known to wait, in microseconds since the epoch. */
+  /**
+   * The commit time of the oldest transaction that is being delivered, in microseconds since the epoch. The
+   * lag is measured from it. It is undefined once the source has caught up.
+   */
   waitingSince: number | undefined;
-  /** The error for which the backfill waits, if there is one. */
+  /** The error after which the backfill is waiting to retry, if there is one. */
   backfillTrouble: unknown;
   #reason: SourceReason = 'Starting';
   #message = '';
@@ -40,7 +43,7 @@ export class Health {
     this.#log = log;
   }
 
-  /** Begins this pod's turn. `earlier` is the last report of the pod before it. */
+  /** Marks this pod as the active one. `earlier` is the last report of the pod that was active before. */
   activate(earlier: SourceReport | undefined): void {
     [this.#reason, this.#message] = ['Starting', 'The pod is connecting to the Mysql.'];
     [this.#standingBy, this.#earlierStop, this.#deadLetters] = [
@@ -50,20 +53,23 @@ export class Health {
     ];
   }
 
-  /** `active` is the report of the pod that has the lease. */
+  /** Marks this pod as a standby. `active` is the report of the pod that holds the lease. */
   standBy(active: SourceReport | undefined): void {
     this.#standingBy = { isStreaming: active?.reason === 'Streaming' };
     [this.#reason, this.waitingSince] = ['Starting', undefined];
   }
 
-  /** A pod that stands by is ready only if the active one is, because the resync goes by any ready pod. */
+  /**
+   * True while the source is streaming. A standby pod is ready only if the active pod is streaming, because
+   * the operator's periodic resync takes any ready pod as a sign that the source is healthy.
+   */
   get isReady(): boolean {
     return this.#standingBy?.isStreaming ?? this.#reason === 'Streaming';
   }
 
   /**
-   * Counts an event that went to the dead-letter sink. The warning in the status names only the first one,
-   * and its end changes once an hour, because each change of it causes a reconcile.
+   * Counts an event that went to the dead-letter sink. The warning in the status describes only the first
+   * such event, and its expiry time is rounded up to the hour, because each change of it causes a reconcile.
    */
   onDeadLetter(why: string): void {
     this.counts.deadLetters += 1;
@@ -115,10 +121,11 @@ export class Health {
   #warningsAt({ hidden, unsent, backfill, done }: Position): string[] {
     const { tables, isFull } = unsent;
     const id = stopId(backfill?.id ?? '', ...tables);
-    // spec.backfill.tables cannot hold every name.
+    // Suggest a backfill of all tables if the list may be incomplete, or if a name has a character that
+    // spec.backfill.tables does not allow.
     const named = isFull || tables.some((name) => /[*`]/.test(name)) ? undefined : tables;
     const running = this.#settings.backfill?.id;
-    // A new id would end the backfill that is running.
+    // While a backfill runs, do not suggest the command for a new one, because that would cancel it.
     const advice =
       running && !(backfill?.id === running && backfill.isDone)
         ? `If the backfill ${running} does not send them, start another one after it.`

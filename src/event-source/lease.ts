@@ -1,14 +1,14 @@
 /**
- * Lets several pods of one source take turns. The active pod renews a lease in the ConfigMap, and another one
- * takes over when that has not changed for a while. Each pod measures by its own clock. A single pod needs no
- * lease, and so writes nothing at rest.
+ * Elects the active pod of a source that has several replicas. The active pod renews a lease in the source's
+ * ConfigMap, and a standby pod takes over once the lease has not changed for its whole duration. Each pod
+ * measures that by its own clock. A single pod needs no lease, and so writes nothing while it is idle.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ConfigMap } from 'kubernetes-types/core/v1.d.ts';
 import type { Live } from '../kubernetes/client-interface.ts';
 import { OtherOwner, type SourceRecord } from './record.ts';
 
-/** The value with which a pod gives the lease up. */
+/** The value that a pod writes to release the lease, so that a standby pod can take over at once. */
 export const RELEASED = '';
 
 export class Lease {
@@ -27,12 +27,16 @@ export class Lease {
     return this.#expired.signal;
   }
 
-  /** Runs `write` with the lease's present value, which changes five times in its duration. */
+  /**
+   * Renews the lease by calling `write` with the value to store. The value changes only five times per lease
+   * duration, which limits the writes to the ConfigMap.
+   */
   async renew(write: (value: string) => Promise<void>): Promise<void> {
     const period = this.#durationMs / 5;
     const round = Math.floor(performance.now() / period);
     await write(`${this.#pod} ${round}`);
-    // The value was written no earlier than at the start of its round.
+    // Count the time to expiry from the start of this round. The same value may have been written that early
+    // already, and standby pods count from when the value last changed.
     const leftMs = round * period + (2 * this.#durationMs) / 3 - performance.now();
     clearTimeout(this.#timer);
     this.#timer = setTimeout(
@@ -70,7 +74,8 @@ export async function awaitLease({
       continue;
     }
     onRead(live);
-    // A ConfigMap that was created again has no lease until the active pod notices that.
+    // A ConfigMap that was created again has a placeholder position, but no report or lease. A pod may still
+    // be active, so give it a whole duration to write its lease there.
     const value = live.data?.lease ?? (live.data?.position && !live.data.report ? 'unknown' : RELEASED);
     if (seen?.value !== value) seen = { value, at: performance.now() };
     if (value === RELEASED || value.startsWith(`${pod} `) || performance.now() - seen.at >= durationMs)

@@ -1,4 +1,6 @@
-/** Requests a reconcile of a source whenever its state has changed, until one request has been accepted. */
+/**
+ * Asks the operator to reconcile a source when its state changes, and asks again until the operator accepts.
+ */
 import { setTimeout as pause } from 'node:timers/promises';
 import { refKey } from '../api/object-names-labels-and-ports.ts';
 import { eventSourceOf, sourceSubject } from '../api/source.ts';

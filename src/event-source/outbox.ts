@@ -1,5 +1,6 @@
 /**
- * Takes the events of one connection to the log, from both changes and a backfill, and has them delivered.
+ * Queues the events of row changes and of a backfill for the sink, and stops the source if one is rejected.
+ * Each connection to the binary log has its own Outbox.
  */
 import type { SourceSettings } from '../api/source.ts';
 import { EventBuilder, type EventKind, type Origin, type OutgoingEvent } from './build-events.ts';
@@ -13,7 +14,9 @@ import type { DecodedRow } from './values/row-encoder.ts';
 export interface OutboxOptions {
   readonly settings: SourceSettings;
   readonly position: Position;
-  /** Resolves with the reason if the event was refused for good. */
+  /**
+   * Sends an event, with retries. Resolves with undefined once it is accepted, or with why it finally failed.
+   */
   readonly deliver: (event: OutgoingEvent, attempts: Attempts) => Promise<string | undefined>;
   readonly onSkipped: (what: string) => void;
 }
@@ -21,7 +24,7 @@ export interface OutboxOptions {
 export class Outbox {
   readonly queue: DeliveryQueue;
   readonly builder: EventBuilder;
-  /** The number of rows of a backfill that are not delivered yet. */
+  /** The number of backfill events that are queued or in flight. */
   openReads = 0;
   readonly #options: OutboxOptions;
 
@@ -55,8 +58,9 @@ export class Outbox {
   }
 
   /**
-   * Stops the source at a row that may have hidden values. `place` names that row's transaction or backfill.
-   * If the user allows the values to be sent, this only ends the connection, so that the row is read again.
+   * Stops the source at a row that may have excluded values under a new column name. `place` is the row's
+   * GTID or its backfill's id. If the skip annotation allows those values to be sent, this stops hiding them
+   * and throws an ordinary error, so that the source reconnects and reads the row again.
    */
   async stopAtExposed(place: string, exposed: ColumnsExposed): Promise<never> {
     const { settings, position, onSkipped } = this.#options;
@@ -69,7 +73,10 @@ export class Outbox {
     throw exposed;
   }
 
-  /** An event that may be skipped has still been sent once more, because the sink may have been mended. */
+  /**
+   * Throws Stop for an event that was not delivered, unless the user has allowed the source to leave it out.
+   * Even such an event is tried once more before this is called, because the sink may have been fixed.
+   */
   #stopUnlessSkipped(event: OutgoingEvent, why: string): void {
     const { settings, position, onSkipped } = this.#options;
     const message = `The event ${event.id} was not delivered: ${why}.`;

@@ -1,4 +1,7 @@
-/** A source's place in the binary log, and the checks that the log of a server continues from there. */
+/**
+ * Tracks which transactions and events a source has delivered, and detects a GTID that the server has reused.
+ * `SourcePosition` in api/source-record.ts is the saved form, and describes the fields.
+ */
 import type { BackfillPosition, KnownTransaction, SourcePosition } from '../api/source-record.ts';
 import type { Transaction } from '../mysql/binlog/gtid-event.ts';
 import { GtidSetBuilder } from '../mysql/binlog/gtid-set-builder.ts';
@@ -11,7 +14,8 @@ import { UnsentNotes } from './unsent-notes.ts';
 export const gtidOf = ({ source, number }: Transaction): string => `${source}:${number}`;
 
 /**
- * Before MySQL 8.3, a view change takes a GTID, and each member logs its own time for it. So it gets none.
+ * Returns a transaction's GTID and commit time, which together identify it. A view change, which takes a GTID
+ * before MySQL 8.3, gets the time 0, because each member logs a different time for it.
  */
 const knownAs = (transaction: Transaction, isViewChange = false): KnownTransaction => ({
   gtid: gtidOf(transaction),
@@ -37,11 +41,17 @@ export class Position {
   readonly ignoredStatements: string[];
   #skipped: readonly string[];
   #ahead: KnownTransaction | undefined;
-  /** False until this process has read the transaction `#ahead`, which an earlier one has recorded. */
+  /**
+   * `#ahead` is the newest transaction of which an event may have been sent. This flag is false until this
+   * process has reached the one that was saved, so that reading older ones again does not move `#ahead` back.
+   */
   #isAheadRead = false;
   #lastQueued: Transaction | undefined;
   #earlier: GtidSet;
-  /** The transactions that were added since `done` was last read, because a union for each would be slow. */
+  /**
+   * The transactions that were completed since the getter `done` last merged them into `#earlier`. They are
+   * collected here because a union of GTID sets after each transaction would be slow.
+   */
   #added = new GtidSetBuilder();
   #partial: PartialTransaction | undefined;
 
@@ -60,11 +70,12 @@ export class Position {
   }
 
   /**
-   * Returns the position at the present end of a server's log, which keeps what is still true of `former`.
+   * Returns a position at the current end of a server's binary log. From the `former` position it keeps the
+   * hidden columns, the tables whose statements are ignored, and a backfill if that has finished.
    */
   static after(executed: GtidSet, mysqlUid: string, former?: Position): Position {
     const { hidden, backfill, ignoredStatements } = former?.toJSON() ?? {};
-    // The former exclusions end here, because none of their transactions will be sent.
+    // Drop the exclusions of earlier specs, because they apply only to transactions before the new position.
     const kept = {
       hidden: hidden && { ...hidden, former: [] },
       ignoredStatements,
@@ -105,14 +116,20 @@ export class Position {
     this.#partialOf(transaction).events.set(table, number);
   }
 
-  /** True if the annotation `skip` gives up the event with this id for a skip, or has done so before. */
+  /**
+   * True if the user allows the event with this skip id to be left out: the skip annotation has that id now,
+   * or had it earlier. A matching id is saved, because the user may overwrite the annotation.
+   */
   allowsSkip(id: string, skip: string | undefined): boolean {
     if (id === skip && !this.#skipped.includes(id))
       this.#skipped = [...this.#skipped, id].slice(-MAX_SKIPPED);
     return this.#skipped.includes(id);
   }
 
-  /** Records the user's skip of what cannot be sent, because a later stop replaces the annotation. */
+  /**
+   * Records that the user allows this transaction's undecodable changes to be left out. The position must
+   * remember that, because the user overwrites the skip annotation if the source stops again.
+   */
   skipUndecodable(transaction: Transaction): void {
     this.#partialOf(transaction).isSkipped = true;
   }
@@ -128,15 +145,16 @@ export class Position {
     if (this.#ahead?.gtid === this.last.gtid) this.#ahead = undefined;
   }
 
-  /** Gives up transactions that cannot be read any more. */
+  /** Marks purged transactions as done, although their events were never sent. */
   leaveOut(transactions: GtidSet): void {
     this.#earlier = union(this.#earlier, transactions);
     if (contains(transactions, parseGtidSet(this.#ahead?.gtid ?? ''))) this.#ahead = undefined;
   }
 
   /**
-   * True if the source has met another transaction under this GTID, so that the server has lost that one. The
-   * last transaction is compared at its end, because only that shows whether it is a view change.
+   * True if the source has read a transaction with the same GTID but another commit time, which means that
+   * the server has lost that transaction and reused its GTID. The comparison with `last` waits for the
+   * transaction's end, because only then is it known whether it is a view change, whose time is ignored.
    */
   isContradictedBy(transaction: Transaction, step: Step): boolean {
     if (step.is === 'begin')

@@ -5,12 +5,15 @@ import type { Step } from './log/committed-changes.ts';
 import type { Position } from './position.ts';
 
 export class Progress {
-  /** The message for SinkFailing, while any event has failed for long. */
+  /** The message for SinkFailing. It is set while any event has been failing for at least `patienceMs`. */
   sinkTrouble: string | undefined;
   readonly #health: Health;
   readonly #patienceMs: number;
   #failingSince: number | undefined;
-  /** The transactions that the server had at the connect, until the source has got past them. */
+  /**
+   * The server's gtid_executed when the source connected. It is cleared once the source has caught up with
+   * it.
+   */
   #backlog: GtidSet | undefined;
   /** True if the transaction that is being read has not been read before. */
   #isNew = false;
@@ -46,7 +49,9 @@ export class Progress {
     this.#onSuccess();
   }
 
-  /** `trouble` is why new logins to the primary fail, if they do. */
+  /**
+   * Records the result of the periodic login to the primary. `trouble` is its error, or undefined on success.
+   */
   onCheck(trouble: string | undefined): void {
     this.#checkTrouble = trouble;
   }

@@ -21,10 +21,13 @@ export interface LogChoice {
   readonly position: Position;
   readonly selection: Selection;
   readonly target: Target;
-  /** A session on the target, which becomes the dump. */
+  /** A session on `target`. It is turned into the binlog dump, and so takes no queries afterwards. */
   readonly session: Session;
   readonly state: ServerState;
-  /** The only transactions to read, on a secondary, whose log may also have errant ones. */
+  /**
+   * Set when reading from a secondary: the transactions that the primary has purged. All others are ignored,
+   * because a secondary's log may have errant transactions.
+   */
   readonly only?: GtidSet | undefined;
 }
 
@@ -34,13 +37,14 @@ export interface LogReading extends LogChoice, Pick<BackfillOptions, 'onTrouble'
   readonly onSkipped: (what: string) => void;
   /** Called for each step without rows, once the events before it are delivered. */
   readonly onStep: (step: Step) => void;
-  /** Ends the connections. */
+  /** Closes the binlog dump and the other MySQL sessions. */
   readonly signal: AbortSignal;
 }
 
 /**
- * Resolves when the server ends the dump. Throws Stop, or the error that has ended the connection. In either
- * case it first waits for the events that it has read, so that the next connection cannot overtake them.
+ * Reads and delivers the log until the server ends the binlog dump. Throws Stop, or the error that has ended
+ * the connection. In every case it first waits for the queued events, so that they reach the sink before
+ * those of the next connection.
  */
 export async function readLog(reading: LogReading): Promise<void> {
   try {
@@ -86,7 +90,7 @@ function assertNotReused(position: Position, transaction: Transaction, step: Ste
 
 /** Returns the transactions that the server need not send. */
 function unwantedOf({ position, state, only }: LogChoice): GtidSet {
-  // Ask for the last transaction again, to see that its GTID has not been given to another one.
+  // Request the last completed transaction again, to check that the server has not reused its GTID.
   const last = parseGtidSet(position.last?.gtid ?? '');
   const again = contains(state.purged, last) ? EMPTY : last;
   return subtract(union(position.done, only ? subtract(state.executed, only) : EMPTY), again);

@@ -1,4 +1,4 @@
-/** Keeps a source's position and report in its ConfigMap, which is the only object that its pod may use. */
+/** Saves a source's position and status report in its ConfigMap, the only object that its pod may access. */
 import type { ConfigMap } from 'kubernetes-types/core/v1.d.ts';
 import { controllerOf } from '../api/kubernetes-object.ts';
 import { FIELD_MANAGER, type MysqlRef } from '../api/object-names-labels-and-ports.ts';
@@ -21,14 +21,17 @@ export class SourceRecord {
   readonly #path: string;
   /** The ConfigMap as it was last read or written, or undefined after a write whose outcome is unknown. */
   #live: Live<ConfigMap> | undefined;
-  /** What the ConfigMap held when this pod began its turn. */
+  /** The ConfigMap's data at the last `load`. For the active pod, that is just before it became active. */
   #loaded: ConfigMap['data'];
   /** The UID of the MysqlSource that owned the ConfigMap when this pod started. */
   #owner: string | undefined;
   #answeredAt = 0;
   readonly #trustMs: number;
 
-  /** The ConfigMap is read again after `trustMs` without a write, because it may have been deleted. */
+  /**
+   * `save` reads the ConfigMap again if the last response from the API server is `trustMs` old. An idle
+   * source writes nothing, and would otherwise not notice that the ConfigMap was deleted.
+   */
   constructor(send: Send, { namespace, name }: MysqlRef, trustMs: number) {
     this.#send = send;
     this.#trustMs = trustMs;
@@ -62,7 +65,10 @@ export class SourceRecord {
     });
   }
 
-  /** A ConfigMap that was created again has no position, and gets this pod's. */
+  /**
+   * Reads the ConfigMap again, and throws TakenOver if another pod has saved a position since `load`. A
+   * ConfigMap that was deleted and created again has no valid position, so this pod may write its own there.
+   */
   async #reread(pod: string): Promise<Live<ConfigMap>> {
     const live = await this.#get();
     const writer = reportIn(live)?.pod;

@@ -1,5 +1,6 @@
 /**
- * Runs a source's pod: it follows the log, records how far it has come, and tells the reconciler its state.
+ * Runs the pod of a MysqlSource, which is called a source in this folder. The pod posts the row changes in
+ * the binary log to a sink as CloudEvents, and saves its position and status in a ConfigMap.
  */
 
 import { once } from 'node:events';
@@ -24,7 +25,9 @@ export interface RunOptions extends Pick<FollowerOptions, 'timing'> {
   readonly settings: PodSettings;
   readonly api: Send;
   readonly log: Log;
-  /** Ends the run, after the events that are on their way and a last record of the position. */
+  /**
+   * Ends the run. The pod first waits for its open requests to the sink, and saves its position once more.
+   */
   readonly signal: AbortSignal;
 }
 
@@ -34,14 +37,15 @@ function startIn(record: Live<ConfigMap>): FollowerOptions['start'] {
   try {
     if (position) return new Position(position);
   } catch {
-    // The GTID set is damaged.
+    // The saved GTID set cannot be parsed, so the position counts as lost.
   }
   return { lostIn: `${record.metadata.uid} ${record.data.position}` };
 }
 
 /**
- * Throws TakenOver if another pod has recorded a position, and Retryable or Permanent if none can be read.
- * One of several pods waits for its next turn instead.
+ * Runs the source until `options.signal` aborts. A single pod throws TakenOver if another pod has saved a
+ * position, and Retryable or Permanent if it cannot read or write the ConfigMap at its start or end. With
+ * several replicas, the pod goes back to standby instead, and throws only OtherOwner.
  */
 export async function runSource(options: RunOptions): Promise<void> {
   const { settings, api, log, signal, timing = TIMING } = options;
@@ -100,7 +104,8 @@ async function beActive(
   };
   const save = (): Promise<void> => inTurn(() => lease?.renew(write) ?? write());
   const follower = new PrimaryFollower({ settings, health, log, start: startIn(loaded), save, timing });
-  // Claim the record before anything is sent, so that an earlier pod that still runs finds it changed.
+  // Write the ConfigMap before sending any event, so that an earlier pod that still runs gets a conflict at
+  // its next write, and stops.
   await save();
 
   const takenOver = new AbortController();
@@ -119,10 +124,12 @@ async function beActive(
       },
     );
     if (failure && failure !== before) log(`the position is not recorded: ${failure}`, 'warn');
-    // The reconciler also has to hear of a failure, because it creates a deleted ConfigMap again.
+    // Notify the reconciler of a failed save too, because the ConfigMap may have been deleted, and only the
+    // reconciler can create it again.
     notifier.tell(failure || savedReport);
   }
-  // Keep the lease while the open requests get their answers, so that no other pod overtakes them.
+  // Keep renewing the lease until the sink has answered the open requests. Otherwise a standby pod could take
+  // over, and its newer events could reach the sink first.
   const renewing = setInterval(() => lease && !lost.aborted && save().catch(() => undefined), timing.saveMs);
   await following;
   clearInterval(renewing);

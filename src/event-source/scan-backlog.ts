@@ -1,6 +1,6 @@
 /**
- * Reads ahead in the log without sending anything: to find where a source with spec.startAt begins, and which
- * names the hidden columns had in the changes that wait.
+ * Scans the binary log without sending events. One scan finds where a source with spec.startAt begins. The
+ * other finds the names that today's excluded columns had in the transactions that are not yet sent.
  */
 import type { SourceSettings } from '../api/source.ts';
 import { microsOf } from '../api/timestamp.ts';
@@ -37,8 +37,9 @@ interface Scan {
 }
 
 /**
- * If the log does not reach back far enough, the position lacks purged transactions. The source then looks
- * for them on other members, or stops with LogPurged.
+ * Returns the first position of a source with spec.startAt. If the primary has purged transactions that may
+ * come after that start, they stay unread in the position. The source then looks for them on other members,
+ * or stops with LogPurged.
  */
 export async function startPosition(
   { mysqlUid, startAt = {} }: SourceSettings,
@@ -49,9 +50,11 @@ export async function startPosition(
   const time = microsOf(startAt.time ?? '');
   if (time && time > Date.now() * 1_000)
     throw new Error(`spec.startAt.time is in the future: ${startAt.time}`);
-  // The markers of timelines have no rows, and are often in no log.
+  // Count the timeline markers as done. They are the empty transactions that the operator commits when a new
+  // history begins, as after a restore, and often no binary log has them.
   const markers = subtract(executed, withoutMarkers(executed));
-  // A GTID that the server lacks is dropped, or the source would pass over a later transaction that gets it.
+  // Ignore the GTIDs in afterGtids that the server has not executed. Otherwise the source would skip the
+  // future transactions that get those GTIDs.
   const given = intersection(parseGtidSet(startAt.afterGtids ?? ''), executed);
   const scan =
     time === undefined ? undefined : await scanUntil(streamBinlogEvents(target, purged, signal), time);
@@ -64,7 +67,10 @@ export async function startPosition(
   return new Position({ mysqlUid, timeline: timelineOf(executed), done: formatGtidSet(done) });
 }
 
-/** Returns what must be hidden under the spec's exclusions, which have today's names, from a position on. */
+/**
+ * Returns the columns to hide from this position on, under the current spec. The spec uses today's names, so
+ * if it may exclude more than before, this scans the unread log for renames, and hides the old names too.
+ */
 export async function hiddenUnder(
   settings: SourceSettings,
   { hidden: last, done }: Position,
@@ -96,7 +102,8 @@ async function scanUntil(chunks: AsyncIterable<Buffer>, time: number): Promise<S
   }
   for await (const step of committedChanges(noting(), NO_TABLES)) {
     if (step.is !== 'begin') continue;
-    // A transaction with an earlier time that follows a later one is sent too, because it may depend on it.
+    // Stop at the first transaction at or after `time`. All that follow it in the log are sent, even those
+    // with an earlier commit time, because they may depend on it.
     if (step.transaction.committedAt >= time) break;
     earlier.add(step.transaction.source, step.transaction.number);
   }
@@ -104,7 +111,8 @@ async function scanUntil(chunks: AsyncIterable<Buffer>, time: number): Promise<S
 }
 
 /**
- * Returns when the first file of a dump was created, in microseconds and rounded up, once `head` shows that.
+ * Returns when the first file of a binlog dump was created, in microseconds and rounded up to a second.
+ * `head` is the start of the dump. Returns undefined if it does not reach the format description event yet.
  */
 function creationTimeIn(head: Buffer): number | undefined {
   for (let at = 0; at + HEADER <= head.length; at += Math.max(HEADER, head.readUInt32LE(at + LENGTH_AT)))

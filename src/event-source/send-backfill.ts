@@ -1,12 +1,14 @@
 /**
- * Sends the rows that exist, between the transactions of the log. For each range of a table's key:
+ * Runs a backfill, which sends the existing rows of tables, interleaved with the changes from the binary log.
+ * For each range of a table's key:
  *
- * 1. The source stops reading the log between two transactions, and selects the range.
- * 2. It reads on, and applies each change to the selected rows too (backfill/held-rows.ts).
- * 3. Once it has read every transaction that the SELECT may have seen, it puts the rows into the queue.
+ * 1. The source pauses reading the log between two transactions, and SELECTs the range.
+ * 2. It resumes reading, and applies each change to the selected rows in memory too (backfill/held-rows.ts).
+ * 3. Once it has read every transaction that the SELECT may have seen, it queues the rows for the sink.
  *
- * The rows thus have exactly the values of their place among the changes, so that an old value never follows
- * a newer one. The position passes a range only after its last event, and a new connection selects it again.
+ * Each row is thus sent with the values that it has at that point of the log, so the sink never gets an old
+ * value after a newer one. The saved position moves past a range only when all its events are delivered.
+ * After a reconnect, an unfinished range is selected again.
  */
 import { randomBytes } from 'node:crypto';
 import type { SourceSettings } from '../api/source.ts';
@@ -48,30 +50,33 @@ export interface BackfillOptions {
   readonly charsets: Charsets;
   readonly outbox: Outbox;
   /**
-   * Gets the error for which the backfill waits, and undefined once it goes on. Changes are sent meanwhile.
+   * Called with the error when the backfill has to wait and retry, and with undefined once it sends rows
+   * again. The changes from the binary log are still sent while it waits.
    */
   readonly onTrouble: (error: unknown) => void;
   readonly retryMs: number;
   readonly signal: AbortSignal;
 }
 
-/** A range that has been selected, and waits for its place in the log. */
+/** A range whose rows are held until the source has read every transaction that its SELECT may have seen. */
 interface WaitingRange extends ReadRange {
   readonly scan: TableScan;
   /** The time of the SELECT, in microseconds since the epoch. */
   readonly readAt: number;
-  /** The transactions that were running right after the SELECT. */
+  /** The server's gtid_owned right after the SELECT: the transactions that may have been committing. */
   readonly committing: GtidSet;
-  /** The transactions that must be read first, once they are known, and how many of them are left. */
+  /** The transactions to read before the range is sent, and how many are left. `#findPlace` sets this. */
   awaited?: { readonly gtids: GtidSet; left: number };
 }
 
 export class Backfill {
   readonly #request: Request;
   readonly #options: BackfillOptions;
-  /** How far the rows have been put into the queue. The position follows when they are delivered. */
+  /**
+   * How far the backfill has queued rows. `position.backfill` gets this value once those rows are delivered.
+   */
   #cursor: BackfillPosition;
-  /** The transactions that were done at the connect, and those that have been read since. */
+  /** The transactions that were done when this connection began. `#read` has those that were read since. */
   readonly #doneAtStart: GtidSet;
   readonly #read = new GtidSetBuilder();
   #reader: TableReader | undefined;
@@ -86,7 +91,7 @@ export class Backfill {
     this.#cursor = validCursor(position.backfill, request.id);
   }
 
-  /** Returns undefined without a request, or if the backfill with its id is finished. */
+  /** Returns the backfill that spec.backfill requests, or undefined if there is none or it has finished. */
   static of(request: Request | undefined, options: BackfillOptions): Backfill | undefined {
     const backfill = request && new Backfill(request, options);
     return backfill?.isRunning ? backfill : undefined;
@@ -97,9 +102,9 @@ export class Backfill {
   }
 
   /**
-   * Returns the function that must get each change of a table, if that table is being read. `row` is
-   * undefined if it could not be decoded, and `isSent` is false if spec.excludeOperations leaves its event
-   * out.
+   * Returns a callback that the caller must give each row change of this table, or undefined if the backfill
+   * is not reading this table. `row` is undefined if it could not be decoded, and `isSent` is false if
+   * spec.excludeOperations leaves its event out.
    */
   readerOf(table: TableRef): ((row: DecodedRow | undefined, isSent: boolean) => void) | undefined {
     if (!this.#isCurrent(table)) return undefined;
@@ -108,18 +113,22 @@ export class Backfill {
       const held = this.#waiting?.held;
       if (row && `${row.encoder.names}` === `${held?.encoder.names}`) held?.apply(row);
       else this.#waiting = undefined;
-      // An update can move a row into a range that was read already. A whole event makes up for that.
+      // An update of the key can move a row into a range that was already read, so that the backfill misses
+      // it. The table must then be read again, unless the update's own event is sent and has all columns.
       const isMissed = row && mayMove(row, bound) && !(isSent && row.encoder.isWhole(row.after ?? []));
       if (isMissed) this.repeat(table);
     };
   }
 
-  /** Has a table read once more after its present pass, if it is being read. */
+  /** Schedules another pass over a table after the current one, if the backfill is reading that table. */
   repeat(table: TableRef): void {
     if (this.#isCurrent(table) && !this.#cursor.table?.isRepeated) this.#moveTo(repeating(this.#cursor));
   }
 
-  /** Notes a step of the log after its events are queued. Returns true if `advance` has work now. */
+  /**
+   * Tells the backfill of a step of the log whose events are queued. Returns true if the caller should now
+   * call `advance`.
+   */
   follow(step: Step, transaction: Transaction | undefined): boolean {
     if (step.is === 'ddl' || step.is === 'renames') [this.#tables, this.#scan] = [undefined, undefined];
     if (step.is === 'ddl' || step.is === 'renames' || step.is === 'obstacle') this.#waiting = undefined;
@@ -132,7 +141,10 @@ export class Backfill {
     return isBetweenTransactions && this.isRunning && !awaited?.left && performance.now() >= this.#retryAt;
   }
 
-  /** Sends ranges until the log has new transactions. Call it only between two transactions. */
+  /**
+   * Selects and queues ranges until the backfill ends, fails, or has to wait for the source to read more of
+   * the log. Call it only between two transactions.
+   */
   async advance(): Promise<void> {
     while (this.isRunning) {
       const waiting = this.#waiting;
@@ -150,7 +162,10 @@ export class Backfill {
     return union(this.#doneAtStart, this.#read.set);
   }
 
-  /** Does the next work on the server. Resolves with false if the backfill has to wait. */
+  /**
+   * Selects the next range unless one is held already, and finds the transactions that it must wait for.
+   * Resolves with false if the backfill has to try again later.
+   */
   async #prepare(): Promise<boolean> {
     const { target, state, outbox, onTrouble, retryMs, signal } = this.#options;
     try {
@@ -160,7 +175,8 @@ export class Backfill {
       return !this.#waiting || (await this.#findPlace(this.#reader, this.#waiting));
     } catch (error) {
       if (error instanceof ColumnsExposed) return outbox.stopAtExposed(this.#request.id, error);
-      // A new session also gets the privileges that have been granted meanwhile.
+      // Close the session, so that the retry logs in again and gets any privileges that were granted
+      // meanwhile.
       this.#reader?.session.close();
       [this.#tables, this.#scan, this.#waiting] = [undefined, undefined, undefined];
       this.#retryAt = performance.now() + retryMs;
@@ -204,12 +220,15 @@ export class Backfill {
   }
 
   /**
-   * Finds out which transactions must be read before the range is sent. Resolves with false if it cannot yet.
+   * Sets `waiting.awaited` to the transactions that the source must read before it sends the range. Resolves
+   * with false if those are not known yet, because a transaction from the time of the SELECT is still open.
    */
   async #findPlace(reader: TableReader, waiting: WaitingRange): Promise<boolean> {
     const executed = await reader.executedAfter(waiting.committing);
     if (!executed) {
-      // An undo owns a GTID for as long as its transaction runs, so do not ask after every other one.
+      // Pause before asking again. A transaction with an explicit gtid_next, such as that of `undo`, stays in
+      // gtid_owned for as long as it runs, and asking after every transaction in the log would delay the
+      // changes.
       this.#retryAt = performance.now() + this.#options.retryMs / 10;
       return false;
     }
@@ -226,7 +245,8 @@ export class Backfill {
     const origin = originOf(ref, { backfill: id, readAt });
     // A range that is selected again may have other values, so its events get other ids.
     const prefix = `${position.timeline}/${id}.${randomBytes(8).toString('hex')}/${origin.subject}/`;
-    // Few rows may wait in the queue, because the changes that follow wait behind them.
+    // Keep only a few backfill rows in the queue, because later changes from the log have to wait behind
+    // them.
     const hasRoom = (): boolean => !queue.isFull && outbox.openReads <= 3 * queue.concurrency;
     const [{ rows }, began] = [held, performance.now()];
     this.#waiting = undefined;

@@ -1,4 +1,7 @@
-/** Puts the committed changes of one binlog stream into the queue, and advances the position behind them. */
+/**
+ * Turns the committed changes of a binlog stream into events and queues them for the sink. It advances the
+ * source's position as they are delivered.
+ */
 import type { SourceSettings } from '../api/source.ts';
 import type { Transaction } from '../mysql/binlog/gtid-event.ts';
 import type { RowChange } from '../mysql/binlog/row-images.ts';
@@ -30,14 +33,20 @@ export interface SenderOptions {
 export class TransactionSender {
   readonly #options: SenderOptions;
   #transaction: Transaction | undefined;
-  /** The number of the transaction's events so far, by their subject. Those that are left out count too. */
+  /**
+   * The number of events so far in the current transaction, by CloudEvent subject (`DATABASE.TABLE`). Events
+   * that are not sent count too, so that the ids of the others do not depend on which are left out.
+   */
   #numbers = new Map<string, number>();
 
   constructor(options: SenderOptions) {
     this.#options = options;
   }
 
-  /** Throws Stop at a change that can be neither delivered nor skipped. */
+  /**
+   * Handles the next step of the log. Throws Stop at a change that cannot be sent, unless the user has
+   * allowed the source to skip it.
+   */
   async take(step: Step): Promise<void> {
     const { position, outbox, isIgnored } = this.#options;
     if (step.is === 'begin') {
@@ -53,7 +62,10 @@ export class TransactionSender {
     else if (step.is === 'obstacle') await this.#stopUnlessSkipped(transaction, step);
   }
 
-  /** Returns the number of a subject's next event, or undefined if that was delivered before a restart. */
+  /**
+   * Counts the transaction's next event about a table, and returns its number. Returns undefined if that
+   * event was already delivered before a reconnect or a restart.
+   */
   #nextNumber(transaction: Transaction, { subject }: Origin): number | undefined {
     const number = (this.#numbers.get(subject) ?? 0) + 1;
     this.#numbers.set(subject, number);
@@ -84,7 +96,10 @@ export class TransactionSender {
     }
   }
 
-  /** Returns the rows of a row event up to the first one that cannot be told from the next. */
+  /**
+   * Splits a row event into its rows. If that fails midway, the source stops, or, if the user has allowed a
+   * skip, this returns the rows before the failure.
+   */
   async #rowsOf(transaction: Transaction, change: RowsEntry): Promise<RowChange[]> {
     const rows: RowChange[] = [];
     try {
@@ -95,7 +110,10 @@ export class TransactionSender {
     return rows;
   }
 
-  /** Returns undefined for a row that cannot be decoded, if the user has allowed to leave it out. */
+  /**
+   * Decodes a row. If that fails, the source stops, or, if the user has allowed a skip, this returns
+   * undefined.
+   */
   #decode(
     transaction: Transaction,
     change: RowsEntry,
@@ -120,7 +138,9 @@ export class TransactionSender {
     await this.#stopUnlessSkipped(transaction, { is: 'obstacle', why });
   }
 
-  /** DDL runs alone, because it can concern every row. */
+  /**
+   * Sends the event for a DDL statement while no other event is in flight, because DDL can affect every row.
+   */
   async #sendDdl(transaction: Transaction, ddl: DdlEntry): Promise<void> {
     const { settings, position, outbox } = this.#options;
     const origin = originOf(ddl, transaction);
@@ -136,7 +156,8 @@ export class TransactionSender {
   }
 
   /**
-   * The position gets the new names only after the earlier events, which a restart may have to build again.
+   * Updates the position's hidden columns after renames. It first waits until all earlier events are
+   * delivered, because a restarted pod would have to build those again under the old names.
    */
   async #followRenames(transaction: Transaction, renames: readonly Rename[]): Promise<void> {
     const { position, outbox } = this.#options;

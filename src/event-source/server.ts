@@ -1,5 +1,6 @@
 /**
- * Asks a MySQL server what a source needs to know beside its log. None of these queries reads a table's rows.
+ * Queries a MySQL server for its GTID sets, settings and character sets, and has it convert text. None of
+ * these queries reads a user's table.
  */
 import { type GtidSet, parseGtidSet } from '../mysql/gtid.ts';
 import { sessionOptionsOf, type Target } from '../mysql/sql/connect.ts';
@@ -34,10 +35,16 @@ export async function readServerState(session: Session): Promise<ServerState> {
   };
 }
 
-/** A conversion has failed because of the connection, so the value may well be decodable. */
+/**
+ * The query that converts text to UTF-8 has failed, as after a lost connection. The value itself may be
+ * valid, so the source reconnects and retries instead of stopping with NotDecodable.
+ */
 export class ConversionFailed extends Error {}
 
-/** Returns the server's character sets. Text is converted in a second session, which `signal` closes. */
+/**
+ * Returns the server's character sets, and a function that converts text to UTF-8. That function opens a
+ * second session, which `signal` closes, because `session` becomes the binlog dump.
+ */
 export async function readCharsets(session: Session, target: Target, signal: AbortSignal): Promise<Charsets> {
   const rows = await session.query('SELECT ID, CHARACTER_SET_NAME FROM information_schema.COLLATIONS');
   let converter: Session | undefined;

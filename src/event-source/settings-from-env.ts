@@ -19,13 +19,16 @@ export interface PodSettings extends SourceSettings {
   readonly notifyUrl: string;
   readonly statusHost: string | undefined;
   readonly statusPort: number;
-  /** These two read the password and the certificates anew, because both can be rotated. */
+  /** `primary` and `members` read the password and certificates on each call, because both can be rotated. */
   primary(): Target;
   members(): Target[];
 }
 
 const CONNECT_TIMEOUT_MS = 5_000;
-/** The size of a session's replies. A converted text can take three times the bytes of the largest row. */
+/**
+ * The size limit of a query's result. Text that the server converts to UTF-8 can triple in size, so the limit
+ * must hold three times the largest row.
+ */
 const REPLY_LIMIT_BYTES = 32 * 2 ** 20;
 
 function textOf(folder: string, key: string): string {
@@ -36,7 +39,10 @@ function textOf(folder: string, key: string): string {
   }
 }
 
-/** Each key of a mounted Secret is a header. The kubelet's own files begin with two dots. */
+/**
+ * Adds to a sink's address a function that reads its HTTP headers, one from each file of a mounted Secret.
+ * Names that begin with two dots are skipped, because those are the kubelet's own files.
+ */
 function withHeaders(address: SinkAddress, folder: string): Destination {
   const readHeaders = (): Record<string, string> =>
     Object.fromEntries(

@@ -16,17 +16,20 @@ export interface SinkObserver {
   /** Called before each retry, with the time since the event's first attempt. */
   onRetry(event: OutgoingEvent, failure: Failure, failingMs: number): void;
   onDeadLetter(why: string): void;
-  /** True if the user has given up the retries of this event. */
+  /** True if the user has set the skip annotation to stop the retries of this event. */
   isGivenUp?(event: OutgoingEvent): boolean;
 }
 
-/** Its signal ends the waits between an event's attempts, but never a request. */
+/** Lets the caller cancel an event's retries. `signal` aborts a backoff, but never a request in flight. */
 export interface Attempts {
   readonly signal: AbortSignal;
 }
 
 const RETRIED_STATUSES: readonly number[] = [404, 408, 409, 429];
-/** The longest backoff, unless `backoffDelay` itself is longer. A sink that is back is noticed this soon. */
+/**
+ * The longest backoff, unless `backoffDelay` itself is longer. The cap lets the source notice soon that a
+ * sink has recovered.
+ */
 const MAX_BACKOFF_MS = 30_000;
 
 const mayRetry = ({ status = 500 }: Failure): boolean => status >= 500 || RETRIED_STATUSES.includes(status);

@@ -1,4 +1,7 @@
-/** The error with which a source stops, rather than skip a change in silence. */
+/**
+ * Defines the errors with which a source stops instead of silently skipping a change. Each stop has an id,
+ * and the user allows the source to continue by setting the skip annotation to that id.
+ */
 import { hash } from 'node:crypto';
 import { ANNOTATION, type MysqlRef } from '../api/object-names-labels-and-ports.ts';
 import type { StopReason } from '../api/source.ts';
@@ -8,12 +11,12 @@ import type { TableRef } from './log/renames.ts';
 const MAX_NAMED = 10;
 
 /**
- * Returns the id of a stop, with which the user allows the source to go on. It names one cause at one place
- * in the log, so an annotation that stays in a manifest allows nothing else.
+ * Returns the id of a stop, which is a hash of its cause and its place in the log. A skip annotation that
+ * stays in a manifest therefore allows no other skip.
  */
 export const stopId = (...cause: readonly string[]): string => hash('sha256', cause.join('\0')).slice(0, 12);
 
-/** Returns the id with which the user gives up an event that the source would go on retrying. */
+/** Returns the value of the skip annotation that makes the source stop retrying this event. */
 export const failingId = ({ identity }: { readonly identity: string }): string => stopId('failing', identity);
 
 export const skipCommand = ({ namespace, name }: MysqlRef, id: string): string =>
@@ -41,11 +44,13 @@ export class Stop extends Error {
   readonly reason: StopReason;
   readonly id: string;
   /**
-   * The sentence in the status that introduces the kubectl command for a skip, and says what that command
-   * does.
+   * The words that precede the kubectl command for a skip in the status, and say what the command does, such
+   * as "To go on with the oldest log that is left".
    */
   readonly skipping: string;
-  /** True if the sink's copy may be wrong after the skip, so that it needs a backfill. */
+  /**
+   * True if the sink's copy of the data may be wrong after the skip, so that the status suggests a backfill.
+   */
   readonly needsBackfill: boolean;
 
   constructor(reason: StopReason, id: string, message: string, skipping: string, needsBackfill = false) {

@@ -1,11 +1,17 @@
-/** Remembers the selected tables whose rows have had no events, for a warning in the status. */
+/**
+ * Remembers the selected tables with rows that the sink never got events for, as after a RENAME TABLE to a
+ * selected name. The status warns about each until a backfill has sent it or its entry expires.
+ */
 
-/** How long a table is named if no backfill sends it. A source that only acts on changes needs none. */
+/**
+ * How long the warning names a table if no backfill sends it. It expires because a sink that only reacts to
+ * changes never needs that backfill.
+ */
 const KEPT_MS = 7 * 86_400_000;
 const MAX_TABLES = 10;
 
 export class UnsentNotes {
-  /** The time until which each table is named, in milliseconds since the epoch. */
+  /** When each table's entry expires, in milliseconds since the epoch. */
   readonly #until: Map<string, number>;
 
   constructor(saved: Readonly<Record<string, number>> = {}) {
@@ -17,7 +23,7 @@ export class UnsentNotes {
     return [...this.#until.keys()];
   }
 
-  /** True if there may be more such tables than are named. */
+  /** True if the list has reached its limit, so that further tables may have been left out. */
   get isFull(): boolean {
     return this.#until.size >= MAX_TABLES;
   }
@@ -34,7 +40,9 @@ export class UnsentNotes {
     this.#until.delete(table);
   }
 
-  /** Returns a function that removes the present note on a table, but none that is added in the meantime. */
+  /**
+   * Returns a function that removes a table's entry, unless the table has been added again since this call.
+   */
   removalOf(table: string): () => void {
     const until = this.#until.get(table);
     return () => {

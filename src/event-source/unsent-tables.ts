@@ -1,6 +1,7 @@
 /**
- * Notes the selected tables that have got rows without events, so that the status can say how to send them.
- * An undo of DROP TABLE, for example, fills a working table, and then gives it the old name.
+ * Detects the selected tables that gain rows through a rename, and so without row events. The status then
+ * recommends a backfill. For example, the kubectl plugin's `undo` reverts a DROP TABLE by filling a temporary
+ * copy, and renaming that to the old name.
  */
 import { nameOf, type Rename, type TableRef } from './log/renames.ts';
 import type { Selection } from './log/selection.ts';
@@ -11,7 +12,7 @@ import type { Backfill } from './send-backfill.ts';
 interface Context {
   readonly position: Position;
   readonly selection: Selection;
-  /** The backfill, if one has not been finished. */
+  /** The backfill, unless there is none or it had finished when this connection began. */
   readonly backfill: Backfill | undefined;
 }
 
@@ -23,7 +24,8 @@ export function followUnsent(renames: readonly Rename[], { position, selection, 
     const { from, to } = rename;
     // An online schema change replaces a table with a copy of the same rows.
     const isSameRows = isWorkingTable(from.table) && !isUndoTable(from.table);
-    // A backfill goes by the tables' names, and so may miss a table that is renamed meanwhile.
+    // The sink already has the rows if the old name was selected too. That is not certain while a backfill
+    // runs, because it reads the tables in the order of their names, and so may miss one that is renamed.
     const wasSent = isSelected(from) && !backfill?.isRunning && !position.unsent.has(nameOf(from));
     if (!isSelected(to) || isSameRows || wasSent) continue;
     if (isSelected(from)) position.unsent.remove(nameOf(from));

@@ -1,4 +1,4 @@
-/** Delivers events, and keeps the source's state and counters in step with how the sink answers. */
+/** Delivers events through `Sink`, counts them, and reports SinkFailing while an event keeps failing. */
 import type { OutgoingEvent } from './build-events.ts';
 import type { Failure } from './endpoint.ts';
 import type { Health } from './health.ts';
@@ -11,9 +11,9 @@ export interface WatchOptions {
   readonly settings: PodSettings;
   readonly health: Health;
   readonly progress: Progress;
-  /** How long an event fails before that is reported. */
+  /** How long an event must keep failing before the source reports SinkFailing. */
   readonly patienceMs: number;
-  /** Called at each retry from then on. */
+  /** Called at each retry of an event that has been failing for at least `patienceMs`. */
   readonly onLastingFailure: () => void;
   readonly allowsSkip: (id: string) => boolean;
 }
@@ -22,8 +22,9 @@ export class WatchedSink {
   readonly #options: WatchOptions;
   readonly #sink: Sink;
   /**
-   * The events that have failed for long, by their ids. An event keeps its message until the HTTP status
-   * changes, because the sink's text may differ each time, and each new message causes a reconcile.
+   * The events that have been failing for at least `patienceMs`, by id. An event's message is kept until the
+   * HTTP status changes, because the response body may differ each time, and each new message causes a
+   * reconcile.
    */
   readonly #failing = new Map<string, { readonly status: number | undefined; readonly message: string }>();
 
@@ -36,7 +37,9 @@ export class WatchedSink {
     });
   }
 
-  /** Resolves with the reason if the event was refused for good. */
+  /**
+   * Sends an event, with retries. Resolves with undefined once it is accepted, or with why it finally failed.
+   */
   async deliver(event: OutgoingEvent, attempts: Attempts): Promise<string | undefined> {
     const { progress } = this.#options;
     let why: string | undefined;

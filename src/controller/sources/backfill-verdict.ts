@@ -7,7 +7,8 @@ import { selectAdvice } from './mysql-needs.ts';
 import { wakeAdvice } from './verdict.ts';
 
 /**
- * Returns undefined if the source has no spec.backfill. `mysql` is undefined if the source can have no pod.
+ * Returns the reason and message of the condition, or undefined if the source has no spec.backfill. `mysql`
+ * is undefined if the reconcile has ended before it applied the Deployment, as when the Mysql does not exist.
  */
 export function backfillVerdict(
   { spec }: MysqlSource,

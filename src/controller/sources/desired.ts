@@ -1,5 +1,6 @@
 /**
- * Builds the objects of a MysqlSource: the ConfigMap of its position, the rights to that, and its Deployment.
+ * Builds the objects of a MysqlSource: the ConfigMap that stores its position in the binary log, the
+ * ServiceAccount, Role and RoleBinding with which its pod updates that ConfigMap, and its Deployment.
  */
 import type { Deployment } from 'kubernetes-types/apps/v1.d.ts';
 import type { Affinity, ConfigMap, Container, PodSpec, ServiceAccount } from 'kubernetes-types/core/v1.d.ts';
@@ -54,7 +55,7 @@ export interface SourceContext {
   readonly settings: Pick<DesiredSettings, 'notifyUrl' | 'podDefaults'>;
   /** The name of the pods' ServiceAccount. */
   readonly account: string;
-  /** True if a pod has not gone long after its deletion, as on a node that has lost power. */
+  /** True if a pod is stuck in Terminating, as on a node that has lost power. */
   readonly hasLostPod: boolean;
 }
 
@@ -85,7 +86,11 @@ function metadataOf({ source, mysql }: SourceContext): ObjectMeta & Named['metad
   };
 }
 
-/** The operator never writes the data of an existing one. A source that had begun must not begin again. */
+/**
+ * Returns the ConfigMap for the source's position. Only the pod writes its data, with one exception: if it is
+ * created (`isNew`) for a source that has already started, it marks the position as lost. The source then
+ * stops with PositionLost, instead of silently starting over and missing changes.
+ */
 export const sourceRecord = (context: SourceContext, isNew: boolean): Named<ConfigMap> => ({
   apiVersion: 'v1',
   kind: 'ConfigMap',
@@ -125,7 +130,8 @@ export function sourceDeployment(context: SourceContext): Named<Deployment> {
     spec: {
       replicas: isAtRest(mysql) ? 0 : (source.spec.replicas ?? 1),
       revisionHistoryLimit: 1,
-      // An old pod beside a new one would send events twice. But Recreate waits for ever for a lost pod.
+      // Use Recreate, because an old pod beside a new one would send events twice. But Recreate waits forever
+      // for a pod that is stuck in Terminating, so use RollingUpdate while there is one.
       strategy: context.hasLostPod
         ? { type: 'RollingUpdate', rollingUpdate: { maxSurge: 0, maxUnavailable: '100%' } }
         : { type: 'Recreate' },
@@ -177,7 +183,7 @@ function podSpec(context: SourceContext): PodSpec {
     securityContext: podSecurity(mysql.spec, podDefaults),
     ...(Object.keys(affinity).length > 0 && { affinity }),
     containers: [container(context)],
-    // The pod gets only these keys, because the Secret of the certificate also has private keys.
+    // Mount only the certificates from the TLS Secret, because it also has private keys.
     volumes: [
       {
         name: 'tls',
@@ -240,7 +246,8 @@ function sourceSettings({ source, mysql, sinks }: SourceContext): SourceSettings
 function container(context: SourceContext): Container {
   const { mysql, image, settings } = context;
   const { name, namespace } = mysql.metadata;
-  // A connection to the primary Service would wake a Mysql that is falling asleep.
+  // With spec.sleep, use the Service that leads only to a running primary. A connection to the primary
+  // Service would wake a Mysql that is falling asleep.
   const service = mysql.spec.sleep ? awakeServiceName(name) : primaryServiceName(name);
   const members = Array.from({ length: mysql.spec.size }, (_, ordinal) =>
     podHost(refOf(mysql), podName(name, ordinal)),
@@ -251,7 +258,7 @@ function container(context: SourceContext): Container {
     imagePullPolicy: 'IfNotPresent',
     command: ['node', ...SOURCE_NODE_FLAGS, '/app/source.cjs'],
     env: [
-      // Kubernetes would expand $(NAME) in a value, so each dollar sign is written as an escape of JSON.
+      // Kubernetes would expand $(NAME) in a value, so write each dollar sign as a JSON escape.
       { name: 'SOURCE_SETTINGS', value: JSON.stringify(sourceSettings(context)).replaceAll('$', '\\u0024') },
       { name: 'PRIMARY', value: `${service}.${namespace}.svc:${SQL_PORT}` },
       { name: 'MEMBERS', value: members.map((host) => `${host}:${SQL_PORT}`).join() },

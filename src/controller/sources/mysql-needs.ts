@@ -1,4 +1,7 @@
-/** Checks that a Mysql can have sources, and words the edit that it lacks. */
+/**
+ * Checks that a Mysql has the version, setting and user that a MysqlSource needs, and builds the kubectl
+ * patch that adds a missing setting, user or grant.
+ */
 import { isFollower, type Mysql, type MysqlSpec } from '../../api/mysql.ts';
 import { missingSourcePrivileges, SOURCE_PRIVILEGES, SOURCE_USER } from '../../api/source.ts';
 import type { Verdict } from './verdict.ts';
@@ -41,16 +44,23 @@ function userPatch(spec: MysqlSpec): object[] {
   ];
 }
 
-/** The most databases on which the advice grants SELECT one by one, because a user has at most ten grants. */
+/**
+ * The most databases for which `selectAdvice` suggests one grant each. For more, it suggests a grant on *.*,
+ * because an entry of spec.users can have at most ten grants.
+ */
 const MAX_GRANTS = 5;
 
-/** Returns the sentences that say how to let the sources read these tables. The Mysql must be prepared. */
+/**
+ * Returns the status message that says how to grant SELECT on these tables to the sources' user, for a
+ * backfill. That user must already be in spec.users, with grants.
+ */
 export function selectAdvice(
   { metadata: { namespace, name }, spec }: Mysql,
   tables: readonly string[],
 ): string {
   const at = spec.users?.findIndex((user) => user.name === SOURCE_USER);
-  // A grant on one table would fail while that table does not exist, and a level cannot have every name.
+  // Grant on whole databases, because a grant on a table fails while the table does not exist. Fall back to
+  // *.* if a database's name has characters that a grant's `level` may not accept.
   const databases = [...new Set(tables.map((table) => table.replace(/\..*/s, '.*')))];
   const canName = databases.length <= MAX_GRANTS && databases.every((level) => /^[\w$-]+\.\*$/.test(level));
   const levels = canName ? databases : ['*.*'];

@@ -1,6 +1,6 @@
 /**
- * Reconciles one MysqlSource. It only reads the Mysql, and runs apart from the Mysql's reconcile, so that no
- * source can delay a failover. Like that one, it writes nothing once the source has converged.
+ * Reconciles one MysqlSource. It never writes to the Mysql, and runs separately from the Mysql's reconcile,
+ * so that no source can delay a failover. It writes nothing once the source has converged.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { controllerOf, type Live, type Named } from '../../api/kubernetes-object.ts';
@@ -38,7 +38,10 @@ export interface SourcePorts {
   readonly ownImage?: ((signal: AbortSignal) => Promise<string | undefined>) | undefined;
 }
 
-/** The reasons that usually pass within seconds, and not always with an event. */
+/**
+ * The reasons of the Ready condition for which the reconcile is requeued. They usually clear within seconds,
+ * and the operator does not always get an event when they do.
+ */
 const PASSING_REASONS: readonly string[] = ['Starting', 'SinkNotFound', 'NameConflict'];
 
 /** Throws Retryable or Permanent if the source cannot be read, or its status cannot be written. */
@@ -176,7 +179,11 @@ class SourceReconcile {
     return { source, mysql, sinks, image, settings, account, hasLostPod: hasLostPod(pods, clock()) };
   }
 
-  /** The pod writes the ConfigMap every second, so it is applied only to adopt it, as after a restore. */
+  /**
+   * Creates the source's ConfigMap if it is missing. An existing one is applied only if it lacks its owner
+   * reference, as after a restore by a backup tool, because an apply could conflict with the pod, which
+   * writes it every second.
+   */
   async #ensureRecord(
     context: SourceContext,
     live: Live<Kinds['ConfigMap']> | undefined,
@@ -210,7 +217,10 @@ class SourceReconcile {
     return applied;
   }
 
-  /** An object without an owner counts if it has the source's label, because backup tools drop owners. */
+  /**
+   * True if the object belongs to this source. One without an owner reference does if it has the source's
+   * label, because backup tools drop owner references.
+   */
   #isOwn(object: Live): boolean {
     const { uid, name } = this.#source.metadata;
     const owner = controllerOf(object);

@@ -28,7 +28,7 @@ export interface SinkLookup {
   readonly signal: AbortSignal;
 }
 
-/** Throws NoSink, or Retryable. */
+/** Returns the addresses of the sink and the dead-letter sink. Throws NoSink or Retryable. */
 export async function resolveSinks({ metadata, spec }: MysqlSource, lookup: SinkLookup): Promise<Sinks> {
   const sink = await resolve('spec.sink', spec.sink, metadata.namespace, lookup);
   const other = spec.delivery?.deadLetterSink;
@@ -49,7 +49,7 @@ async function resolve(
   const url = URL.parse(uri, address?.url);
   if (!url || !/^https?:$/.test(url.protocol))
     throw new NoSink(`${field} has no valid URL that begins with http:// or https://.`);
-  // Everybody who may read the source would see the password in its status.
+  // Reject credentials in the URL, because the URL is shown in the MysqlSource's status.
   if (url.username || url.password) throw new NoSink(`${field}.uri must not have a user name or a password.`);
   const authorities = CACerts || address?.CACerts;
   if (headersFrom) await assertOffered(`${field}.headersFrom`, namespace, headersFrom.name, lookup);
@@ -60,7 +60,10 @@ async function resolve(
   };
 }
 
-/** Without the label, whoever may create a source could have any Secret of the namespace sent to them. */
+/**
+ * Throws NoSink unless the Secret has the label that allows its use as sink headers. Without this check,
+ * anyone who may create a MysqlSource could have any Secret of the namespace sent to their own URL.
+ */
 async function assertOffered(
   field: string,
   namespace: string,
@@ -102,7 +105,8 @@ function listedAddress(
   named: string,
 ): Address & { url: string } {
   const listed = Array.isArray(status?.addresses) ? status.addresses : [];
-  // A Broker that offers both schemes lists https first, and keeps http in `address`.
+  // Prefer the first of `addresses`, as Knative does. A Broker that offers both schemes lists its https URL
+  // first there, and keeps its http URL in `address`.
   const chosen = name ? listed.find((one) => one?.name === name) : (listed[0] ?? status?.address);
   if (name && !chosen)
     throw new NoSink(`${named}, whose status.addresses has no entry with the name ${name}.`);

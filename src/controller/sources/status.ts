@@ -16,7 +16,7 @@ import { backfillVerdict } from './backfill-verdict.ts';
 import { NoSink, type Sinks } from './resolve-sink.ts';
 import type { Verdict } from './verdict.ts';
 
-/** The pod writes some of the texts, so they can have any length and number. */
+/** These limits keep the status small. Messages and warnings come from the pod, and can have any size. */
 const MAX_TEXT_CHARS = 2_048;
 const MAX_WARNINGS = 8;
 

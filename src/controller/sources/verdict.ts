@@ -1,4 +1,7 @@
-/** Decides the Ready condition of a source that has its objects, from what its pod has reported. */
+/**
+ * Decides the Ready condition of a MysqlSource whose Deployment exists, from its pod's report in the
+ * ConfigMap.
+ */
 import type { Deployment } from 'kubernetes-types/apps/v1.d.ts';
 import type { ConfigMap, Pod } from 'kubernetes-types/core/v1.d.ts';
 import type { Live } from '../../api/kubernetes-object.ts';
@@ -28,12 +31,12 @@ const settingsOf = ({ spec }: Pick<Pod, 'spec'> = {}): string | undefined =>
 export function verdictOn(mysql: Mysql, { record, deployment, pods }: SourceObjects): Verdict {
   const report = reportIn(record);
   if (isAtRest(mysql)) return verdictAtRest(mysql, record);
-  // A report counts only if its pod still runs, and with the present spec.
+  // Trust the report only if the pod that wrote it is not being deleted, and has the current settings.
   const current = pods.filter(
     (pod) => !pod.metadata.deletionTimestamp && settingsOf(pod) === settingsOf(deployment?.spec?.template),
   );
   const writer = current.find(({ metadata }) => metadata.name === report?.pod);
-  // The trouble of a pod that only stands by does not keep events from the sink.
+  // If the pod that wrote the report exists, check only that one. A failing standby pod does not stop events.
   const trouble = (writer ? [writer] : current).flatMap((pod) => whyNotReady(pod) ?? [])[0];
   const own = writer && !trouble && (report?.reason !== 'Streaming' || isReady(writer)) ? report : undefined;
   const awaitsMysql = !own || own.reason === 'Connecting' || own.reason === 'Starting';

@@ -7,13 +7,16 @@ import { Selection, splitTable } from '../log/selection.ts';
 
 type Request = NonNullable<SourceSettings['backfill']>;
 
-/** How often a table is read, if keys keep changing in a way that may hide a row from each pass. */
+/**
+ * The most passes over one table. A table is read again if a key update or a rename during a pass may have
+ * made the backfill miss a row.
+ */
 const MAX_PASSES = 3;
 const MAX_PROBLEMS = 10;
 /** Matches the literals of split-key-ranges.ts. A saved bound is checked, because it becomes part of SQL. */
 const LITERAL = /^(-?[\d.]+(e-?\d+)?|'[\d :.-]+'|x'[\dA-F]*'|_\w+ x'[\dA-F]*' COLLATE `\w+`)$/;
 
-/** Returns the saved cursor if it is one of this backfill, and otherwise the cursor at its start. */
+/** Returns the saved cursor if it is valid and belongs to the backfill `id`, and otherwise a new one. */
 export function validCursor(saved: BackfillPosition | undefined, id: string): BackfillPosition {
   const after = saved?.table?.after ?? [];
   const isValid = saved?.id === id && Array.isArray(after) && after.every((literal) => LITERAL.test(literal));
@@ -40,7 +43,10 @@ const withProblems = (cursor: BackfillPosition, ...more: readonly string[]): Bac
   problems: [...cursor.problems, ...more].slice(0, MAX_PROBLEMS),
 });
 
-/** `names` are those of `tablesOf`. After the last of them, the backfill is done. */
+/**
+ * Returns the cursor at the start of the next table, or marks the backfill as done after the last one.
+ * `names` are the sorted `DATABASE.TABLE` names of the tables from `tablesOf`.
+ */
 export function atNextTable(
   cursor: BackfillPosition,
   names: readonly string[],
@@ -60,7 +66,10 @@ export function atNextTable(
   );
 }
 
-/** Gives up the present table. `why` is a clause that follows its name. */
+/**
+ * Returns the cursor with the current table abandoned, and with the problem recorded for the status. `why`
+ * continues a sentence that begins with the table's name, such as "has no primary key".
+ */
 export const withoutTable = (cursor: BackfillPosition, why: string): BackfillPosition =>
   withProblems(
     { ...cursor, table: cursor.table && { ...cursor.table, isDone: true } },

@@ -1,13 +1,17 @@
 /**
- * Keeps the rows of one SELECT up to date, until the source has read every transaction that the SELECT may
- * have seen. It gets all changes from a place in the log before that SELECT. Some may be in the rows already,
- * but applying them all in order still ends with each row's newest values.
+ * Keeps the rows of one SELECT up to date in memory, until the source has read every transaction that the
+ * SELECT may have seen. The caller applies every change that it reads from the binary log after the SELECT.
+ * The rows may already include some of these, but applying all in order still ends with each row's newest
+ * values.
  */
 import type { DecodedRow, RowEncoder, Values } from '../values/row-encoder.ts';
 
 export class HeldRows {
   readonly encoder: RowEncoder;
-  /** The rows by their keys. One that has been deleted since is undefined, because it may come back. */
+  /**
+   * The rows by primary key. A deleted row keeps its entry, with the value undefined, because `apply` ignores
+   * keys that have no entry, and the row may be inserted again.
+   */
   readonly #rows: Map<string | undefined, Values | undefined>;
 
   constructor(encoder: RowEncoder, rows: readonly Values[]) {
@@ -18,7 +22,8 @@ export class HeldRows {
   apply({ before, after, key, formerKey }: DecodedRow): void {
     if (formerKey !== undefined && this.#rows.has(formerKey)) this.#rows.set(formerKey, undefined);
     if (!this.#rows.has(key)) return;
-    // A partial image adds to the held row only if that is the same row, and not one that had its key.
+    // A minimal row image lacks columns. Take those from the held row only if the update kept the key,
+    // because otherwise the held row is a different row that had this key before.
     const known = before && formerKey === undefined ? this.#rows.get(key) : undefined;
     const row = after?.map((value, place) => value ?? known?.[place] ?? before?.[place]);
     this.#rows.set(key, row && this.encoder.isWhole(row) ? row : undefined);

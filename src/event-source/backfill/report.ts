@@ -1,4 +1,4 @@
-/** Words the progress of a backfill, and the command that starts one, for a source's status. */
+/** Builds the status messages about a backfill's progress, and the kubectl command that starts a backfill. */
 import type { MysqlRef } from '../../api/object-names-labels-and-ports.ts';
 import type { BackfillPosition, BackfillReport } from '../../api/source-record.ts';
 import { serverError } from '../../mysql/sql/classify-errors.ts';
@@ -23,7 +23,10 @@ export function backfillCommand(
 const counted = (rows: number): string =>
   `${String(rows).replace(/\B(?=(\d{3})+$)/g, ',')} ${rows === 1 ? 'row' : 'rows'}`;
 
-/** `trouble` is the error for which the backfill waits, if there is one. */
+/**
+ * Returns the reason and message for the condition Backfilled. `trouble` is the error after which the
+ * backfill is waiting to retry, if there is one.
+ */
 export function backfillReport(
   id: string,
   saved: BackfillPosition | undefined,

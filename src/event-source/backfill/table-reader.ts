@@ -14,17 +14,25 @@ import type { Session } from '../../mysql/sql/session.ts';
 import type { RowEncoder, Values } from '../values/row-encoder.ts';
 import { selectionOf } from '../values/selected-values.ts';
 
-/** The most bytes that one SELECT may return. The largest row that a source sends fits. */
+/** The most bytes that one SELECT may return. It is above MAX_ROW_BYTES, the limit for a row in the log. */
 export const MAX_RANGE_BYTES = 9 * 2 ** 20;
 const SELECT_TIMEOUT_MS = 15_000;
-/** The longest wait for transactions that are committing. No change is sent meanwhile. */
+/**
+ * How long `waitFor` waits for transactions to commit. It is short, because the log is not read meanwhile.
+ */
 const WAIT_SECONDS = 1;
 const NULL = 0xfb;
-/** The sizes of a value's length by its first byte, if that is not the length itself. */
+/**
+ * Maps the first byte of a length-encoded integer in MySQL's protocol to the number of bytes that follow it.
+ * A first byte below 251 is the number itself.
+ */
 const LENGTH_BYTES: Readonly<Record<number, number>> = { 252: 2, 253: 3, 254: 8 };
 
 export interface KeyedTable extends Table {
-  /** The columns of the key that the log names: the primary key, or a unique one that MySQL takes for it. */
+  /**
+   * The columns of the primary key as the binary log reports it. For a table without one, they are those of
+   * the unique NOT NULL index that MySQL uses in its place, if there is one.
+   */
   readonly primaryKey: readonly string[];
 }
 
@@ -35,7 +43,10 @@ export class TableReader {
     this.session = session;
   }
 
-  /** Throws unless the session is on the server `uuid`, whose log is being read, and closes it then. */
+  /**
+   * Returns a reader that uses this session. It closes the session and throws if that is not connected to the
+   * server `uuid`, whose binary log the source is reading.
+   */
   static async on(session: Session, uuid: string): Promise<TableReader> {
     try {
       if ((await session.value('SELECT @@server_uuid')) !== uuid) throw new Error('the primary has changed');
@@ -63,12 +74,15 @@ export class TableReader {
     const marked = await this.session.query(
       `SELECT 1 FROM information_schema.COLUMNS WHERE ${isThis} AND COLUMN_KEY = 'PRI'`,
     );
-    // That key is listed first.
+    // SHOW KEYS lists the primary key first, or the unique index that MySQL uses in its place.
     const parts = await this.session.rows(`SHOW KEYS FROM ${quoteTable(name)}`);
     return { ...table, primaryKey: parts.slice(0, marked.length).map((part) => part.Column_name ?? '') };
   }
 
-  /** Waits until a SELECT sees these transactions. MySQL sends a transaction's log before it commits it. */
+  /**
+   * Waits until these transactions are visible to a SELECT, and throws on a timeout. MySQL can send a
+   * transaction to a binlog reader before InnoDB has committed it.
+   */
   async waitFor(transactions: GtidSet): Promise<void> {
     const [[isLate] = []] = await this.session.query(
       `SELECT WAIT_FOR_EXECUTED_GTID_SET(${quoteText(formatGtidSet(transactions))}, ${WAIT_SECONDS})`,
@@ -76,7 +90,10 @@ export class TableReader {
     if (isLate !== '0') throw new Error('the primary has not committed all transactions of its log yet');
   }
 
-  /** Returns undefined if the rows take over MAX_RANGE_BYTES. The session is closed then. */
+  /**
+   * Returns the rows that match `condition`, as JSON values. If they exceed MAX_RANGE_BYTES, it closes the
+   * session and returns undefined.
+   */
   async select(
     table: Table,
     condition: string,
@@ -104,9 +121,10 @@ export class TableReader {
   }
 
   /**
-   * Returns a GTID set with every transaction that an earlier SELECT may have seen, or undefined if that is
-   * not known yet. gtid_executed alone would not do: InnoDB shows a commit before MySQL moves its GTID there
-   * from gtid_owned. `committing` has the result of `owned` right after that SELECT.
+   * Returns a GTID set with every transaction that an earlier SELECT may have seen. `committing` is the
+   * result of `owned` right after that SELECT. InnoDB makes a commit visible before MySQL moves its GTID from
+   * gtid_owned to gtid_executed, so this first waits until none of `committing` is in gtid_owned. Returns
+   * undefined if one is still there after about 100 ms.
    */
   async executedAfter(committing: GtidSet): Promise<GtidSet | undefined> {
     for (
@@ -120,7 +138,7 @@ export class TableReader {
     return parseGtidSet((await this.session.value('SELECT @@global.gtid_executed')) ?? '');
   }
 
-  /** Returns the GTIDs of the transactions that are running. Most get theirs only when they commit. */
+  /** Returns gtid_owned, the GTIDs of open transactions. Most transactions get a GTID only as they commit. */
   async owned(): Promise<GtidSet> {
     return parseGtidSet((await this.session.value('SELECT @@global.gtid_owned'))?.replace(/#\d+/g, '') ?? '');
   }

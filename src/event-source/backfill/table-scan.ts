@@ -8,10 +8,10 @@ import { type KeyedTable, MAX_RANGE_BYTES, type TableReader } from './table-read
 const FIRST_ROWS = 16;
 const MAX_ROWS = 4_000;
 const WANTED_BYTES = 2 ** 20;
-/** How long the sink should take for one range. No change is sent meanwhile. */
+/** The target time for sending one range. It is short, because the binary log is not read meanwhile. */
 const WANTED_MS = 500;
 
-/** The table cannot be read in ranges. The message is a clause that follows the table's name. */
+/** The backfill cannot read the table. The message follows the table's name, as in "has no primary key". */
 export class Unreadable extends Error {}
 
 export interface ReadRange {
@@ -20,13 +20,16 @@ export interface ReadRange {
   readonly upTo: readonly string[] | undefined;
 }
 
-/** Returns the names of the columns that a `boundType` describes. */
+/**
+ * Returns the column names in a `TableScan.boundType`, which are the columns that split a table into ranges.
+ */
 export const columnsOfBound = (boundType = '[]'): string[] =>
   JSON.parse(boundType).map(([name]: string[]) => name);
 
 /**
- * True if a change may give a row another key, or other values in the columns `bound`. Those differ from the
- * key if the table is split by another unique index, and a hidden one is then not decoded.
+ * True if an update may move a row to another range, by changing its primary key or one of the columns
+ * `bound`, which split the table into ranges. Those can belong to another unique index. If one of them is
+ * hidden, it is not decoded, and so counts as changed.
  */
 export const mayMove = (
   { encoder, before, after, formerKey }: DecodedRow,
@@ -44,19 +47,25 @@ export const mayMove = (
 export class TableScan {
   readonly table: KeyedTable;
   readonly #encoder: RowEncoder;
-  /** The highest key when the scan began. The rows beyond it are newer, and have events of their own. */
+  /**
+   * The range up to the table's highest key when the scan began. The scan ends there, because rows beyond it
+   * were written later, and are sent as changes from the binary log.
+   */
   #end: Promise<Range> | undefined;
   #rows = FIRST_ROWS;
   #lastBytes = 0;
 
-  /** Throws Unreadable. */
+  /** Throws Unreadable if the table has no primary key. */
   constructor(table: KeyedTable, encoder: RowEncoder) {
     if (table.primaryKey.length === 0) throw new Unreadable('has no primary key');
     this.table = table;
     this.#encoder = encoder;
   }
 
-  /** Describes the columns of a bound. A bound that was saved under another description is useless. */
+  /**
+   * The names, types and collations of the columns that split the table into ranges, as JSON. It is saved
+   * with the last range's upper bound. If DDL has changed it since, the table is read again from its start.
+   */
   get boundType(): string {
     return JSON.stringify(
       this.table.key?.columns.map((one) => [one.name, one.definition, one.collation]) ?? [],
@@ -64,8 +73,9 @@ export class TableScan {
   }
 
   /**
-   * Reads the rows that follow the bound `after`. Returns undefined if they were too large, and a further
-   * call with a new reader tries fewer. Throws Unreadable.
+   * Reads the range that follows the key `after`. If the result is too large, it closes the reader's session
+   * and returns undefined, and the next call asks for fewer rows. Throws Unreadable if even the smallest
+   * range is too large.
    */
   async read(reader: TableReader, after: readonly string[] | undefined): Promise<ReadRange | undefined> {
     const { table } = this;
@@ -84,7 +94,9 @@ export class TableScan {
     return found && { held: new HeldRows(this.#encoder, found.rows), upTo: isLast ? undefined : range.upTo };
   }
 
-  /** Chooses the size of the next range, from the time that the queue has needed to take the last one. */
+  /**
+   * Sets the number of rows in the next range, from the last range's bytes and the time taken to queue it.
+   */
   adapt(sendingMs: number): void {
     const factor = Math.min(4, WANTED_MS / sendingMs, WANTED_BYTES / this.#lastBytes);
     this.#rows = Math.max(1, Math.min(MAX_ROWS, Math.floor(this.#rows * factor)));

@@ -1,16 +1,23 @@
-/** Words what a sink has said beside its status, for a source's status and log. */
+/**
+ * Quotes the body and Location header of a sink's error response, without secrets, for the status and log.
+ */
 import { truncateText } from '../../util/truncate-text.ts';
 
-/** The bytes of a response that are searched for secrets. A header's value fits into them several times. */
+/**
+ * How many bytes of a response body are kept and searched for secrets. That is several times the length of
+ * any header value, so a secret that begins in the quoted part is found whole.
+ */
 export const MAX_EXPLAINED_BYTES = 64 * 1024;
 const MAX_SHOWN_CHARS = 200;
-/** A shorter word of a header's value is no secret, and would be found by chance. */
+/**
+ * The shortest word of a header value that is redacted. Shorter words would match unrelated text by chance.
+ */
 const MIN_SECRET_CHARS = 4;
 
 /**
- * Returns the `Location` and the start of the body, each as a quoted line, or '' if there are none. `secrets`
- * are the values of the request's headers. Each of their words is left out too, because a sink may repeat
- * only the token of `Bearer TOKEN`.
+ * Returns a clause that quotes the Location header and the start of the body, or '' if there is neither.
+ * `secrets` are the values of the request's headers, and are replaced by `***`. So is each word of them,
+ * because a sink may echo only the token of `Bearer TOKEN`.
  */
 export function explanationOf(
   { location, body }: { readonly location: unknown; readonly body: Buffer },

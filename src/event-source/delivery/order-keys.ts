@@ -5,12 +5,12 @@ import type { DecodedRow } from '../values/row-encoder.ts';
 const PLAIN = /^[ -[\]-~]*$/;
 
 /**
- * Returns the keys for `Order`, or undefined if the event must run alone in its table. `isNewOrGone` is true
- * for an insert or a delete.
+ * Returns the keys of the rows that an event changes, for `Order.keys`. Returns undefined if the event must
+ * not be in flight with any other of its table. `isNewOrGone` is true for an insert or a delete.
  *
- * In most collations, a row that is inserted as `A` succeeds one that was deleted as `a`, and a mirror with
- * the same collation needs them in order. For ASCII, it is enough to ignore letter case and trailing spaces.
- * No such rule covers all other text.
+ * In most collations `a` and `A` are the same key, so a sink with such a collation must get the delete of `a`
+ * before the insert of `A`. ASCII keys are therefore compared without letter case and trailing spaces. No
+ * such rule covers other text, so an insert, delete or key change with any other text key gets undefined.
  */
 export function orderKeysOf(
   { encoder, key, formerKey }: DecodedRow,

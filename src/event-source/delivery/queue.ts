@@ -1,33 +1,44 @@
 /**
- * Sends events concurrently, and keeps the order of those that concern one row. Entries join in log order and
- * leave only from the head, so whatever a leaving entry records is true of everything before it too.
+ * Sends events concurrently, but keeps the events of each row in order. Entries are added in log order, and
+ * are removed only from the head. An entry's `onPassed` therefore runs only when all earlier events are
+ * delivered, and can safely advance the source's position.
  */
 
 /** Says which earlier events an event must wait for. */
 export interface Order {
   /** Only events of the same lane wait for each other. A lane is usually a table. */
   readonly lane: string;
-  /** The rows that the event concerns. Without them, it runs alone in its lane. */
+  /**
+   * The keys of the rows that the event changes. An event without keys waits for all earlier events of its
+   * lane, and all later ones wait for it.
+   */
   readonly keys?: readonly string[] | undefined;
 }
 
 export interface Delivery extends Order {
   readonly bytes: number;
-  /** Rejects if the source must not get past the event. `signal` asks it to end its retries. */
+  /**
+   * Sends the event, with retries until `signal` aborts. Rejects if the source must not move past the event.
+   */
   send(attempt: { readonly signal: AbortSignal }): Promise<void>;
   /** Called once this event and everything before it are delivered. */
   onPassed?: (() => void) | undefined;
 }
 
-/** The most entries in the queue. A transaction with one row takes three. */
+/**
+ * The most entries in the queue. A transaction with one row takes about four: its event and three `mark`s.
+ */
 const MAX_ENTRIES = 30_000;
-/** The most entries if events are sent one at a time, when more would only take memory. */
+/** The most entries with a concurrency of 1, where reading further ahead would only use memory. */
 const MAX_SERIAL_ENTRIES = 16;
 /** The most bytes of undelivered events. */
 const MAX_BYTES = 16 * 2 ** 20;
 
 interface Lane {
-  /** The newest undelivered event that runs alone, and the newest one since then for each key. */
+  /**
+   * `alone` is the lane's newest undelivered event without keys. `byKey` has, for each key, the newest
+   * undelivered event that was added after that one.
+   */
   alone: Entry | undefined;
   readonly byKey: Map<string, Entry>;
 }
@@ -49,7 +60,10 @@ class Entry {
     this.delivery = delivery;
   }
 
-  /** The controller is created on demand, because it costs as much as sending an event. */
+  /**
+   * Aborts when the event's retries should end. The AbortController is created only on first use, because
+   * creating one costs as much CPU as sending an event.
+   */
   get signal(): AbortSignal {
     this.#retries ??= new AbortController();
     return this.#retries.signal;
@@ -78,7 +92,7 @@ export class DeliveryQueue {
   #tail: Entry | undefined;
   #added = 0;
   #bytes = 0;
-  /** The earliest failure. No event from its place on is started any more. */
+  /** The failure that is earliest in the queue. No event at or after its position is started any more. */
   #failure: { readonly place: number; readonly error: unknown } | undefined;
   #onChange: (() => void) | undefined;
 
@@ -86,7 +100,9 @@ export class DeliveryQueue {
     this.concurrency = concurrency;
   }
 
-  /** True if the reader of the log should wait for `room`, because it is far enough ahead or must stop. */
+  /**
+   * True if the reader of the log should call `room`, because the queue is at a limit or an event has failed.
+   */
   get isFull(): boolean {
     const entries = this.#head ? this.#added - this.#head.place : 0;
     return (
@@ -134,8 +150,8 @@ export class DeliveryQueue {
   }
 
   /**
-   * Waits for a condition that a delivery can make true. After a failure, it rejects with that error as soon
-   * as no request is open. Calls must not overlap.
+   * Resolves once `holds` returns true, which is checked after each delivery. If an event has failed, it
+   * rejects with that error as soon as no request is in flight. Calls must not overlap.
    */
   until(holds: () => boolean): Promise<void> {
     return new Promise((resolve, reject) => {
@@ -200,13 +216,15 @@ export class DeliveryQueue {
     const lane = this.#lanes.get(name);
     if (lane?.alone === entry) lane.alone = undefined;
     for (const key of keys) if (lane?.byKey.get(key) === entry) lane.byKey.delete(key);
-    // The released events go first, because they are older than the ready ones and hold the head back.
+    // Put the events that waited for this one at the front. They tend to be older than the other ready
+    // events, and the position cannot advance until the oldest is delivered.
     if (dependents) this.#ready = dependents.filter((one) => --one.blockers === 0).concat(this.#ready);
   }
 
   /**
-   * The events before a failed one are still delivered, so that the source stops at the earliest failure. A
-   * skip of that one then leads further, and never back to another.
+   * Records a failure, and ends the retries of later events. Earlier events are still delivered, so the
+   * source always stops at the earliest failure. After the user skips that event, it cannot stop at an
+   * earlier one.
    */
   #fail(place: number, error: unknown): void {
     if (this.#failure && this.#failure.place <= place) return;

@@ -22,7 +22,7 @@ export function combined(...masks: readonly ColumnMask[]): ColumnMask {
   };
 }
 
-/** Returns the part of `mask` that `other` does not hide too, or undefined if there is none. */
+/** Returns a mask for the columns that `mask` hides and `other` does not, or undefined if there are none. */
 export function beyond(mask: ColumnMask, other: ColumnMask): ColumnMask | undefined {
   const excluded = mask.excluded.filter((name) => !hides(other, name));
   const { included } = mask;
@@ -32,7 +32,7 @@ export function beyond(mask: ColumnMask, other: ColumnMask): ColumnMask | undefi
   return excluded.length > 0 ? { excluded } : undefined;
 }
 
-/** Returns the columns of the entries that apply to a table. */
+/** Returns the column names of those `DATABASE.TABLE.COLUMN` entries that match a table. */
 function columnsFor(entries: readonly string[], database: string, table: string): string[] {
   return entries.flatMap((entry) => {
     const [ownDatabase, ownTable, column] = splitColumn(entry.toLowerCase());
@@ -54,9 +54,10 @@ export function maskOfTable(exclusions: Exclusions, database: string, table: str
 }
 
 /**
- * Returns the mask for a new table whose rows may come from any other. Only excludeColumns has the names of
- * what it hides, so the other lists hide the whole table. They do so only if it `isSent`, because
- * applications also rebuild their tables that way, under a name that is not selected.
+ * Returns the mask for a table from CREATE TABLE … SELECT, whose rows may come from any table. It hides every
+ * column name in excludeColumns. excludeTables and includeColumns do not name the columns that they hide, so
+ * with either of them it hides all columns. It does that only if the new table is selected (`isSent`),
+ * because applications also rebuild a table this way, under a temporary name that is not selected.
  */
 export function maskOfAnyTable(
   { excludeTables, excludeColumns, includeColumns }: Exclusions,

@@ -15,17 +15,23 @@ export type Step =
   | RenamesEntry
   | Obstacle
   | { readonly is: 'end'; readonly isViewChange: boolean }
-  /** Everything that has arrived so far is dealt with, and no transaction is half read. */
+  /** The reader has processed all bytes received so far, and is between two transactions. */
   | { readonly is: 'idle' };
 
-/** The bytes of an XA transaction's rows that are held back until its end shows whether it was committed. */
+/** The most bytes of an XA transaction's rows that are buffered until its end shows whether it committed. */
 const MAX_XA_BYTES = 8 * 2 ** 20;
-/** The memory that a row event takes beside its bytes. */
+/** The estimated memory overhead of one buffered row event, in bytes. */
 const ENTRY_BYTES = 256;
-/** The bytes that are read before the changes in them are sent. A compressed byte can stand for 30,000. */
+/**
+ * How many bytes are parsed before their changes are yielded. The slices are small to limit memory, because
+ * one byte of a compressed transaction can expand to 30,000.
+ */
 const SLICE_BYTES = 512;
 
-/** Turns the entries of a log into steps. */
+/**
+ * Passes on only committed rows. It buffers the rows of an XA transaction until its end, and emits an
+ * `obstacle` step for rows that may not have been committed.
+ */
 class CommitFilter {
   readonly steps: Step[] = [];
   /** The rows of the current transaction if that is an XA transaction, and their size. */
@@ -43,7 +49,8 @@ class CommitFilter {
       case 'xaEnd':
         return this.#endXa(entry.isCommitted);
       case 'rollback':
-        // With GTIDs and row events, MySQL was not seen to log a rollback, but it must not go unnoticed.
+        // MySQL is not known to log a ROLLBACK after row events when GTIDs are on. If it does, stop the
+        // source, because events for the rolled-back rows may have been sent.
         if (this.#hasRows) this.steps.push({ is: 'obstacle', why: 'it has rolled back some of its rows' });
         return;
       case 'rows':
@@ -74,7 +81,10 @@ class CommitFilter {
   }
 }
 
-/** Throws if the stream is damaged. */
+/**
+ * Yields the steps of a binlog stream: transaction boundaries, changes to the selected tables, and renames.
+ * Throws if the stream is damaged.
+ */
 export async function* committedChanges(
   chunks: AsyncIterable<Buffer>,
   selection: Selection,

@@ -1,6 +1,7 @@
 /**
- * Knows which columns must not be sent at the source's place in the log. The spec alone does not say that: it
- * has today's names and today's exclusions, but a change may be older than an edit or newer than a rename.
+ * Tracks the hidden columns, which must not be sent, at the source's position in the binary log. The spec
+ * alone is not enough. A transaction may be older than an edit that removed an exclusion, and DDL may have
+ * given an excluded column a name that the spec does not list.
  */
 import type { ColumnMask, Exclusions, HiddenRecord } from '../../api/source-record.ts';
 import type { Transaction } from '../../mysql/binlog/gtid-event.ts';
@@ -19,7 +20,7 @@ import { isWorkingTable, originalsOf } from './working-tables.ts';
 
 const keyOf = ({ database, table }: TableRef): string => `${database}.${table}`.toLowerCase();
 
-/** True if `next` may let through something that `former` has hidden. */
+/** True if the exclusions `next` may allow a table or column that the exclusions `former` hide. */
 function mayUncover(former: Exclusions, next: Exclusions): boolean {
   const lacksAny = (list: readonly string[], entries: readonly string[]): boolean =>
     entries.some((entry) => !list.includes(entry));
@@ -31,7 +32,7 @@ function mayUncover(former: Exclusions, next: Exclusions): boolean {
   );
 }
 
-/** The rules for the rows of one transaction. */
+/** Decides which tables and columns are hidden in the rows of one transaction, or of a backfill. */
 export class ColumnRules {
   readonly #exclusions: readonly Exclusions[];
   readonly #renamed: ReadonlyMap<string, ColumnMask>;
@@ -61,7 +62,10 @@ export class HiddenColumns {
   readonly #record: HiddenRecord;
   readonly #renamed: ReadonlyMap<string, ColumnMask>;
   readonly #formerUntil: readonly GtidSet[];
-  /** The rules by the former exclusions that are part of them, so that equal rules are the same object. */
+  /**
+   * Caches the result of `rulesFor`. The key has a digit for each earlier set of exclusions, which is 1 if
+   * that set applies. Equal rules must be the same object, because `RowDecoder` compares them by identity.
+   */
   readonly #rules = new Map<string, ColumnRules>();
 
   constructor(record: HiddenRecord) {
@@ -71,8 +75,8 @@ export class HiddenColumns {
   }
 
   /**
-   * Returns the state under the exclusions of the present spec. If those hide less, the former ones stay in
-   * force for the transactions `executed`, which were committed before the source has learned of the edit.
+   * Returns a copy with the exclusions of the current spec. If those may hide less than the previous ones,
+   * the previous ones still apply to `executed`, the transactions committed before the source saw the edit.
    */
   under({ excludeTables, excludeColumns, includeColumns }: Exclusions, executed: GtidSet): HiddenColumns {
     const { exclusions: last, former = [] } = this.#record;
@@ -81,7 +85,10 @@ export class HiddenColumns {
     return this.#with({ ...this.#record, exclusions, former: [...former, ...more] }, this.#renamed);
   }
 
-  /** Returns the rules for a transaction's rows, or without one for rows that are read now. */
+  /**
+   * Returns the rules for a transaction's rows. Without a transaction, it returns the current rules, which
+   * apply to the rows that a backfill selects.
+   */
   rulesFor(transaction?: Transaction): ColumnRules {
     let key = '';
     for (const until of this.#formerUntil)
@@ -100,8 +107,8 @@ export class HiddenColumns {
   }
 
   /**
-   * Returns the state after DDL, or this object if that has changed nothing. An old name stays hidden too, so
-   * that following the same statement again after a restart loses nothing.
+   * Returns a copy that also hides the new names that these renames give to hidden columns, or this object if
+   * nothing changes. The old names stay hidden, so it is safe to apply a statement again after a restart.
    */
   following(renames: readonly Rename[], transaction?: Transaction): HiddenColumns {
     const rules = this.rulesFor(transaction);
@@ -133,8 +140,8 @@ export class HiddenColumns {
   }
 
   /**
-   * Returns the state that also hides the names which today's hidden columns had before these renames. They
-   * are all the renames that the source has yet to read, up to the transactions `executed`.
+   * Returns a copy that also hides the names that today's hidden columns had before these renames. `renames`
+   * must be all renames between the source's position and the GTID set `executed`.
    */
   withEarlierNames(renames: readonly Rename[], executed: GtidSet): HiddenColumns {
     const next = this.following(reversed(renames));
@@ -144,7 +151,10 @@ export class HiddenColumns {
   }
 
   /**
-   * A dropped table can come back by an undo, and one with an earlier name is created only later in the log.
+   * True if a DROP TABLE may discard what is known about the table's renamed columns. That is kept if the
+   * spec hides columns of this table, unless it is a working table, because `undo` can bring it back. It is
+   * also kept for a DROP in the part of the log that `withEarlierNames` has covered, because the entry may be
+   * about a later table of that name.
    */
   #mayForget({ database, table }: TableRef, transaction: Transaction | undefined): boolean {
     const { exclusions, keptUntil = '' } = this.#record;
@@ -154,12 +164,16 @@ export class HiddenColumns {
     );
   }
 
-  /** Returns the state in which a table's renamed columns may be sent. */
+  /**
+   * Returns a copy that no longer hides a table's renamed columns, for when the user allows them to be sent.
+   */
   releasing(table: TableRef): HiddenColumns {
     return this.#with(this.#record, new Map([...this.#renamed].filter(([key]) => key !== keyOf(table))));
   }
 
-  /** Returns what to store once the source has got past the transactions `done`. */
+  /**
+   * Returns the record to save in the position, without the parts that apply only to the transactions `done`.
+   */
   recordAt(done: GtidSet): HiddenRecord {
     const { exclusions, renamed, keptUntil } = this.#record;
     const former = this.#record.former?.filter((_, at) => !contains(done, this.#formerUntil[at] ?? done));
@@ -171,7 +185,10 @@ export class HiddenColumns {
     };
   }
 
-  /** Keeps of `renamed` only what the spec does not hide anyway. */
+  /**
+   * Returns the HiddenColumns for this record and `renamed`, or this object if they are the same. Columns
+   * that the spec hides anyway are dropped from `renamed`.
+   */
   #with(
     { exclusions, former, keptUntil }: HiddenRecord,
     renamed: ReadonlyMap<string, ColumnMask>,

@@ -20,11 +20,17 @@ export type Rename =
   | { readonly of: 'table'; readonly from: TableRef; readonly to: TableRef }
   /** CREATE TABLE … LIKE, after which the new table may get the rows of the other. */
   | { readonly of: 'copy'; readonly from: TableRef; readonly to: TableRef }
-  /** CREATE TABLE … SELECT from unknown tables. `isSent` is true if the source selects the new table. */
+  /**
+   * CREATE TABLE … SELECT, whose rows may come from any table, because the log lacks the query. `isSent` is
+   * true if the source sends the new table's changes.
+   */
   | { readonly of: 'selected'; readonly to: TableRef; readonly isSent: boolean }
   | { readonly of: 'dropped'; readonly table: TableRef };
 
-/** Returns what a statement does to names, in its order. `changes` are its description. */
+/**
+ * Returns the renames, copies and drops in a statement, in their order. `changes` is the result of
+ * `describeStatement` for it.
+ */
 export function renamesIn(
   statement: RawStatement,
   changes: readonly Change[],
@@ -48,7 +54,7 @@ function copyIn(statement: RawStatement, to: TableRef, isSent: boolean): Rename[
   cursor.qualifiedName();
   const model = cursor.take('LIKE', '( LIKE') && cursor.qualifiedName();
   if (model) return [{ of: 'copy', from: { database: model.database, table: model.name }, to }];
-  // The log has CREATE TABLE … SELECT without its query, and with these keywords at its end.
+  // MySQL logs CREATE TABLE … SELECT as a CREATE TABLE without the query, which ends in START TRANSACTION.
   return cursor.findOutsideParentheses('START TRANSACTION') ? [{ of: 'selected', to, isSent }] : [];
 }
 

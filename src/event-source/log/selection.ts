@@ -32,7 +32,7 @@ export class Selection {
     this.#excluded = new Set(excludeTables.map((name) => name.toLowerCase()));
   }
 
-  /** Returns a text that is equal for two names of the same table. */
+  /** Returns a map key for a table. It ignores letter case if the server does. */
   keyOf(database: string, table: string): string {
     return this.#fold(`${database}\0${table}`);
   }

@@ -1,4 +1,7 @@
-/** Decides what a logged statement means for a source. */
+/**
+ * Classifies a statement in the binary log: DDL to send, a rename to track, or a write that has no row
+ * events.
+ */
 import type { Change } from '../../api/history.ts';
 import { decodeName, withActualCharset } from '../../mysql/binlog/client-charset.ts';
 import type { RawStatement } from '../../mysql/binlog/query-event.ts';
@@ -15,7 +18,7 @@ export interface RowsEntry {
   readonly isTooLarge: boolean;
 }
 
-/** DDL on one selected table, or on a database that has some. */
+/** DDL on one selected table, or a DROP DATABASE of a database with selected tables. */
 export interface DdlEntry {
   readonly is: 'ddl';
   readonly verb: string;
@@ -26,7 +29,10 @@ export interface DdlEntry {
   readonly defaultDatabase: string;
 }
 
-/** A change that cannot be sent as rows. `why` is a clause about its transaction. */
+/**
+ * A change that cannot be sent as row events, and so stops the source. `why` completes the message "The
+ * transaction … cannot be sent whole, because".
+ */
 export interface Obstacle {
   readonly is: 'obstacle';
   readonly why: string;
@@ -60,7 +66,8 @@ export function entriesOfStatement(
 ): Entry[] {
   if (statement.bytes.toString('latin1', 0, XA_START.length) === XA_START) return [{ is: 'xaStart' }];
   if (changes[0]?.verb?.startsWith('ROLLBACK')) return [{ is: 'rollback' }];
-  // Through a view, trigger or function, such a write can change any table.
+  // A write that was logged as a statement stops the source whichever table it names, because it can change a
+  // selected table through a view, trigger or function.
   if (changes.some(({ kind, verb }) => (kind !== 'ddl' && kind !== 'other') || verb === 'SELECT'))
     return [obstacleOfWrite(changes[0], selection)];
   const ddl = changes.filter(({ kind }) => kind === 'ddl');
@@ -84,7 +91,10 @@ function obstacleOfWrite({ database, table }: Partial<Change> = {}, selection: S
 
 type DdlTarget = Pick<DdlEntry, 'verb' | 'database' | 'table'>;
 
-/** Returns each selected table that a statement changes once, under its old name and under a new one. */
+/**
+ * Returns the selected tables that a statement changes, without duplicates. A renamed table is listed under
+ * both its old and its new name, as far as those are selected.
+ */
 function selectedTargets(ddl: readonly Change[], selection: Selection): Map<string, DdlTarget> {
   const targets = new Map<string, DdlTarget>();
   for (const { verb = '', database = '', table, renamedTo } of ddl) {

@@ -28,7 +28,9 @@ import { type Entry, entriesOfStatement } from './statement-entries.ts';
 /** The largest row that is sent, in bytes of the log. The values before and after an update both count. */
 export const MAX_ROW_BYTES = 8 * 2 ** 20;
 const MAX_STATEMENT_BYTES = 2 ** 20;
-/** A table map of 4,096 columns with the longest names and many labels is smaller. */
+/**
+ * The most bytes kept of a Table_map event. That fits 4,096 columns with long names and many ENUM members.
+ */
 const MAX_MAP_BYTES = 4 * 2 ** 20;
 const ROWS_HEADER_BYTES = HEADER + 8;
 const MAX_MAPS = 1_000;
@@ -40,9 +42,7 @@ const EVENT = {
 /** The flag of an event's header that lets a reader pass over the event if it does not know its type. */
 const IGNORABLE = { at: 17, bit: 0x80 } as const;
 const BOUNDARY_TYPES: ReadonlySet<number> = new Set(Object.values(BOUNDARY_EVENTS));
-/**
- * The events that change nothing by themselves, which are all of `EVENT` but the end of an XA transaction.
- */
+/** The event types that change no data, and so are skipped. They are all of `EVENT` except XA_PREPARE. */
 const WITHOUT_CHANGE: ReadonlySet<number> = new Set(
   Object.values(EVENT).filter((type) => type !== EVENT.xaPrepare),
 );
@@ -71,7 +71,10 @@ export class TransactionReader implements WholeEventReader, Disposable {
   readonly #onEntry: (entry: LogEntry) => void;
   readonly #whole = new WholeEvents(this);
   readonly #events = new EventSplitter(this.#whole);
-  /** The table maps by their IDs, with null for a table that is not selected. They outlast a transaction. */
+  /**
+   * The parsed Table_map events by table ID, with null for a table that is not selected. They are kept across
+   * transactions, so that an unchanged one is not parsed again.
+   */
   readonly #maps = new Map<number, { readonly bytes: Buffer; readonly map: TableMap } | null>();
   /** The bytes of the current transaction that have not been read yet. */
   #remaining = 0;
@@ -120,7 +123,7 @@ export class TransactionReader implements WholeEventReader, Disposable {
       if (map) this.#onEntry({ is: 'rows', map, event, isTooLarge: !isWhole });
     } else if (type === STATEMENT_EVENTS.query || type === STATEMENT_EVENTS.loadData)
       this.#onStatement(event, isWhole);
-    // XA COMMIT … ONE PHASE is logged as this event too, with a flag, and is an ordinary commit.
+    // XA COMMIT … ONE PHASE is also logged as an XA_PREPARE event. A flag marks it as committed.
     else if (type === EVENT.xaPrepare)
       this.#onEntry({ is: 'xaEnd', isCommitted: event.readUInt8(HEADER) !== 0 });
     else this.#onEntry({ is: 'obstacle', why: `it has an incident or an event of the unknown type ${type}` });
@@ -131,7 +134,7 @@ export class TransactionReader implements WholeEventReader, Disposable {
       BOUNDARY_TYPES.has(type) &&
       type !== BOUNDARY_EVENTS.transaction &&
       type !== BOUNDARY_EVENTS.taggedTransaction;
-    // Only an ignorable event gets here without a transaction.
+    // Do not count events between transactions: rotations, heartbeats and the like, and ignorable events.
     if (isOutside || (this.#remaining === 0 && !BOUNDARY_TYPES.has(type))) return;
     this.#remaining -= bytes;
     if (this.#remaining < 0) throw damaged('a transaction is longer than its GTID event says');
@@ -153,7 +156,8 @@ export class TransactionReader implements WholeEventReader, Disposable {
   #onTableMap(event: Buffer): void {
     const id = tableIdIn(event);
     if (this.#maps.get(id)?.bytes.equals(event.subarray(HEADER))) return;
-    // Do not keep a part of Node's pool, of which each map could keep a whole block alive.
+    // Copy the event out of Node's shared Buffer pool. A cached slice would keep a whole block of it in
+    // memory.
     const own = Buffer.alloc(event.length, event);
     this.#maps.set(id, { bytes: own.subarray(HEADER), map: parseTableMap(own) });
   }

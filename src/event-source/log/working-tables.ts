@@ -1,6 +1,7 @@
 /**
- * Recognizes the temporary copies of a table that undo and the tools for online schema changes make. Their
- * rows are not changes of the application, and no exclusion names them.
+ * Recognizes working tables: the temporary copies of a table made by online schema change tools and by the
+ * kubectl plugin's `undo`. A wildcard in spec.tables does not select them, because their rows are not changes
+ * by the application, and because the exclusions for the original table would not apply to them.
  */
 
 /** Matches the names that pt-online-schema-change, gh-ost and Spirit derive from the original's name. */

@@ -31,13 +31,19 @@ const TIMES: Readonly<Record<number, 'date' | 'time' | 'datetime'>> = {
 
 const damaged = (): Error => new Error('a JSON value is damaged');
 
-/** MySQL reads an empty value, which a lenient INSERT stores in a NOT NULL column, as null. */
+/**
+ * Returns the text of a binary JSON value. An empty value is `null`, as it is for MySQL, which stores one
+ * when a non-strict INSERT omits a NOT NULL column.
+ */
 export const jsonText = (bytes: Buffer): string =>
   bytes.length === 0 ? 'null' : new Document(bytes).value(bytes.readUInt8(0), 1, 0);
 
 class Document {
   readonly #bytes: Buffer;
-  /** The bytes that may still be read. Offsets that overlap could otherwise make the text endlessly long. */
+  /**
+   * How many more bytes may be read. A valid document needs each byte only once. Without this limit, the
+   * overlapping offsets of a damaged one could make the text grow enormously.
+   */
   #unread: number;
 
   constructor(bytes: Buffer) {
@@ -62,7 +68,7 @@ class Document {
     const items = Array.from({ length: count }, (_, index) => {
       const entry = entries.subarray(index * (width + 1));
       const own = entry.readUInt8();
-      // A scalar that fits lies in its entry, in place of an offset.
+      // A scalar that fits into the offset field is stored inline, in that field.
       const value =
         (SCALARS[own]?.[0] ?? Number.POSITIVE_INFINITY) <= width
           ? scalarText(own, entry.subarray(1))
@@ -74,7 +80,7 @@ class Document {
     return isObject ? `{${items.join(', ')}}` : `[${items.join(', ')}]`;
   }
 
-  /** Returns the bytes that follow a length, which has seven bits in each of its bytes. */
+  /** Returns length-prefixed bytes. The length is a variable-length integer with seven bits in each byte. */
   #withLength(at: number): Buffer {
     for (let size = 0, length = 0; size < 5; size += 1) {
       const byte = this.#take(at + size, 1).readUInt8();
@@ -115,12 +121,17 @@ function scalarText(type: number, bytes: Buffer): string {
   return String(value);
 }
 
-/** Matches a UTF-16 surrogate in UTF-8, which MySQL stores for an escape without its partner. */
+/**
+ * Matches a lone UTF-16 surrogate encoded as UTF-8, which MySQL stores for an unpaired `\uD800` to `\uDFFF`.
+ */
 const SURROGATE = /(\xed[\xa0-\xbf][\x80-\xbf])/;
 
 const quoted = (bytes: Buffer): string => JSON.stringify(textIn(bytes));
 
-/** Returns the same text as `jsonText`, from the text that a SELECT returns for that value. */
+/**
+ * Converts a JSON value as a SELECT returns it into the text that `jsonText` returns for its binary form, so
+ * that a backfill and the binary log give the same text.
+ */
 export const printedJsonText = (bytes: Buffer): string =>
   textIn(bytes).replace(/\p{Surrogate}|\n/gu, (character) => JSON.stringify(character).slice(1, -1));
 

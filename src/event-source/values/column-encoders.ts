@@ -12,11 +12,11 @@ import {
 import { type DescribedColumn, TYPE } from './table-metadata.ts';
 import { base64Json, type Charsets, type Json, textEncoder } from './text.ts';
 
-/** Encodes a value that `rowsIn` has found, which includes the length with which it may begin. */
+/** Encodes one column value as JSON. A value from a row event still has its length prefix, if it has one. */
 export type Encoder = (value: Buffer) => Json;
 
 const SRID_BYTES = 4;
-/** A BIT of more bytes may not fit a JSON number, and is sent as a string like a BIGINT. */
+/** The widest BIT that is sent as a JSON number. A wider one may not fit, and is a string like a BIGINT. */
 const MAX_NUMBER_BYTES = 4;
 
 /** Throws for a type that it does not know, such as the times from before MySQL 5.6. */

@@ -78,7 +78,10 @@ export function timestampText(bytes: Buffer, digits: number): string {
   return `${whole}${fractionText(microsecondsIn(bytes, 4), digits)}Z`;
 }
 
-/** A TIME is one number with an offset, so a negative one is complemented together with its fraction. */
+/**
+ * Returns a TIME as text. Its seconds and fraction are stored as one number plus an offset, so the sign must
+ * be removed from the whole number before it is split.
+ */
 export function timeText(bytes: Buffer, digits: number): string {
   const unit = 256 ** (bytes.length - 3);
   const signed = bytes.readUIntBE(0, bytes.length) - 2 ** 23 * unit;

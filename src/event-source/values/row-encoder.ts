@@ -9,7 +9,10 @@ export type Values = readonly (string | undefined)[];
 
 export interface LayoutColumn {
   readonly name: string;
-  /** Returns the column's encoder. It throws for an unknown type, so it is called only if that is needed. */
+  /**
+   * Returns the column's encoder, and throws for an unknown type. It is called only for columns that are sent
+   * or in the key, so that a user can exclude a column that cannot be decoded.
+   */
   readonly encoder: () => Encoder;
   /** True if two values with different bytes can be equal, as `a` and `A` are in most collations. */
   readonly isCollated: boolean;
@@ -18,7 +21,7 @@ export interface LayoutColumn {
 
 export interface Layout {
   readonly columns: readonly LayoutColumn[];
-  /** The places of the primary key's columns. */
+  /** The indexes in `columns` of the primary key's columns. */
   readonly key: readonly number[];
 }
 
@@ -28,7 +31,7 @@ interface SentColumn {
   readonly label: string;
 }
 
-/** Throws if the table map lacks the names of the columns. */
+/** Returns the columns and encoders for the rows of a table map. Throws if it lacks the columns' names. */
 export function layoutInLog(map: TableMap, charsets: Charsets): Layout {
   const { columns, key } = describeTable(map);
   return {
@@ -46,9 +49,12 @@ export function layoutInLog(map: TableMap, charsets: Charsets): Layout {
 export class RowEncoder {
   /** The names of all columns, also of those that are not sent. */
   readonly names: readonly string[];
-  /** The places of the JSON columns that are sent. */
+  /** The indexes of the JSON columns that are sent. */
   readonly jsonPlaces: readonly number[];
-  /** True if the events have a `key`. A part of one would make a function take different rows for one. */
+  /**
+   * True if the events have a `key`, which requires a primary key with no hidden column. With only a part of
+   * the key, the sink would mistake different rows for the same one.
+   */
   readonly sendsKey: boolean;
   readonly hasCollatedKey: boolean;
   /** The encoders of the columns that are sent or are part of the key. */
@@ -73,14 +79,17 @@ export class RowEncoder {
     return this.#encoders[place] !== undefined;
   }
 
-  /** Returns a promise only if the server has to convert a value. */
+  /**
+   * Returns a row image's values as JSON text. The result is a promise only if MySQL has to convert text from
+   * another character set.
+   */
   decode(image: RowImage): Values | Promise<Values> {
     let isPending = false;
     const values = this.#encoders.map((encode, place): Json | undefined => {
       const value = image[place];
       if (!encode || value === undefined) return undefined;
       const json = value === null ? 'null' : encode(value);
-      // A later column may throw, and nobody would then wait for this conversion.
+      // Avoid an unhandled rejection: if a later column throws, nothing awaits this conversion.
       if (typeof json !== 'string') void json.catch(() => undefined);
       isPending ||= typeof json !== 'string';
       return json;
@@ -94,8 +103,9 @@ export class RowEncoder {
   }
 
   /**
-   * Returns a row's key as a JSON object, even if it is hidden, or undefined if the table has none. A minimal
-   * image has the key only in the row `before`, unless the update changes it.
+   * Returns a row's primary key as a JSON object, including hidden columns, or undefined if the table has
+   * none. Columns that `values` lacks come from `before`, because a minimal after image omits an unchanged
+   * key.
    */
   keyOf(values: Values, before?: Values): string | undefined {
     let fields = '';
@@ -106,7 +116,10 @@ export class RowEncoder {
     return this.#key.length > 0 ? `{${fields}}` : undefined;
   }
 
-  /** Returns the fields as JSON text, without braces. `key` is the result of `keyOf` for the newest row. */
+  /**
+   * Returns an event's fields `before`, `after`, `key` and, if columns are missing, `partial`, as JSON text
+   * without braces. `key` is `DecodedRow.key`.
+   */
   fieldsOf(before: Values | undefined, after: Values | undefined, key: string | undefined): string {
     const isPartial = (before && !this.isWhole(before)) || (after && !this.isWhole(after));
     return `"before":${this.#objectOf(before)},"after":${this.#objectOf(after)},"key":${this.sendsKey ? key : null}${isPartial ? ',"partial":true' : ''}`;
@@ -126,7 +139,10 @@ export interface DecodedRow {
   readonly encoder: RowEncoder;
   readonly before: Values | undefined;
   readonly after: Values | undefined;
-  /** The results of `keyOf` for the newest row, and for the row before an update that has changed its key. */
+  /**
+   * `key` is the row's primary key after the change, or before a delete. `formerKey` is the old key if an
+   * update has changed it. Both are results of `keyOf`.
+   */
   readonly key: string | undefined;
   readonly formerKey: string | undefined;
 }

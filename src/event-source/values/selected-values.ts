@@ -47,7 +47,7 @@ function encoderOf({ type, charset = 'binary' }: Column, charsets: Charsets): En
   }
 }
 
-/** `key` has the names of the primary key's columns. */
+/** Returns the columns and encoders for the rows of a SELECT. `key` names the primary key's columns. */
 export const layoutOfSelect = (
   columns: readonly Column[],
   key: readonly string[],

@@ -21,7 +21,7 @@ export interface DescribedColumn extends LoggedColumn {
 
 export interface DescribedTable {
   readonly columns: readonly DescribedColumn[];
-  /** The places of the primary key's columns. */
+  /** The indexes in `columns` of the primary key's columns. */
   readonly key: readonly number[];
 }
 
@@ -56,7 +56,10 @@ function labels(cursor: Cursor): Buffer[] {
   return found;
 }
 
-/** Collations are listed either for each column, or as the usual one followed by pairs for the exceptions. */
+/**
+ * Returns a function that gives the collation ID of the nth column that has one. A table map either lists all
+ * IDs (`each`), or has a default followed by pairs of column index and ID for the exceptions (`usual`).
+ */
 function collationsIn(
   usual: Buffer | undefined,
   each: Buffer | undefined,
@@ -67,7 +70,7 @@ function collationsIn(
   return (at) => listed.get(at) ?? common;
 }
 
-/** Throws if the table map lacks the names of the columns. */
+/** Returns a table's columns and primary key. Throws if the table map lacks the names of the columns. */
 export function describeTable({ columns, optional }: TableMap): DescribedTable {
   const fields = new Map(listIn(optional, (cursor) => [cursor.take(1).readUInt8(), text(cursor)] as const));
   const names = listIn(fields.get(FIELD.names), text);
@@ -82,7 +85,8 @@ export function describeTable({ columns, optional }: TableMap): DescribedTable {
     [TYPE.enum]: listIn(fields.get(FIELD.enumLabels), labels),
     [TYPE.set]: listIn(fields.get(FIELD.setLabels), labels),
   };
-  // Each field counts only the columns to which it applies.
+  // Each metadata field has entries only for the columns of the types that it applies to, so keep a separate
+  // index for numeric, text, and ENUM or SET columns.
   const seen = { numbers: 0, texts: 0, labelled: 0 };
   const isUnsigned = (at: number): boolean => ((signs?.[at >> 3] ?? 0) & (0x80 >> (at & 7))) > 0;
   const collationOf = (type: number): number | undefined => {

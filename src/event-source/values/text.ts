@@ -9,8 +9,8 @@ export interface Charsets {
   /** The names of the character sets, by the IDs of their collations. */
   readonly names: ReadonlyMap<number, string>;
   /**
-   * Converts text as a SELECT would, because no library has exactly MySQL's tables. Resolves with undefined
-   * if the bytes are not valid.
+   * Has the server convert text to UTF-8, because no library has exactly MySQL's character mappings. Resolves
+   * with undefined if the bytes are not valid in `charset`.
    */
   convert(bytes: Buffer, charset: string): Promise<string | undefined>;
 }
@@ -43,15 +43,21 @@ const UNICODE: Readonly<Record<string, (bytes: Buffer) => string | undefined>> =
   utf32,
 };
 
-/** The only other character set that gives some bytes below 128 another meaning than ASCII. */
+/** The only character set outside `UNICODE` in which some bytes below 128 are not the ASCII characters. */
 const NOT_ASCII = 'swe7';
 
-/** The only other character set that has every character of Unicode, and so U+FFFD itself. */
+/**
+ * The only character set outside `UNICODE` that covers all of Unicode. In its text, U+FFFD can be a real
+ * character, and does not show that a conversion has failed.
+ */
 const ALL_OF_UNICODE = 'gb18030';
 
 const questionMarksIn = (text: string): number => text.split('?').length;
 
-/** Returns the function that encodes a column's text. Text that Unicode cannot hold keeps its bytes. */
+/**
+ * Returns the function that encodes a column's text as JSON. Text that cannot be converted to Unicode without
+ * loss becomes an object with its character set and its bytes in base64.
+ */
 export function textEncoder(charset: string, charsets: Charsets): (bytes: Buffer) => Json {
   if (charset === 'binary') return base64Json;
   const json = (text: string | undefined, bytes: Buffer): string =>
