@@ -45,6 +45,13 @@ test('a hidden column is followed through renames and copies of itself and of it
     [SECRET, ['CREATE TABLE `d` (`secret` text) START TRANSACTION'], 'd', 'secret'],
     [SECRET, ["CREATE TABLE d (secret TEXT) COMMENT 'START TRANSACTION'"], 'd', ''],
     [SECRET, ['RENAME TABLE c TO d', 'DROP TABLE d'], 'd', ''],
+    [SECRET, ['RENAME TABLE c TO d', 'DROP TABLE d', 'RENAME TABLE _undo_103d7c0f_1 TO d'], 'd', 'secret'],
+    [
+      SECRET,
+      ['RENAME TABLE c TO _c_old', 'DROP TABLE _c_old', 'RENAME TABLE _undo_103d7c0f_1 TO d'],
+      'd',
+      '',
+    ],
     [{ ...NONE, excludeColumns: ['shop.*.secret'] }, ['RENAME TABLE c TO d'], 'd', ''],
     [ALLOWED, ['ALTER TABLE c RENAME COLUMN secret TO other'], 'c', ''],
     [ALLOWED, ['ALTER TABLE c DROP name, RENAME COLUMN secret TO name'], 'c', 'name'],

@@ -16,9 +16,15 @@ import {
   OPEN_MASK,
 } from './column-mask.ts';
 import { type Rename, reversed, type TableRef } from './renames.ts';
-import { isWorkingTable, originalsOf } from './working-tables.ts';
+import { isUndoTable, isWorkingTable, originalsOf } from './working-tables.ts';
 
 const keyOf = ({ database, table }: TableRef): string => `${database}.${table}`.toLowerCase();
+
+/**
+ * Returns the entry that collects the hidden names of all dropped tables of a database, under a name that no
+ * table can have. `undo` may bring any of them back. One entry for each would let the record grow for ever.
+ */
+const droppedIn = ({ database }: TableRef): TableRef => ({ database, table: '' });
 
 /** True if the exclusions `next` may allow a table or column that the exclusions `former` hide. */
 function mayUncover(former: Exclusions, next: Exclusions): boolean {
@@ -118,12 +124,18 @@ export class HiddenColumns {
       ref,
       ...originalsOf(ref.table).map((table) => ({ ...ref, table })),
     ];
+    const recordedFor = (ref: TableRef): ColumnMask => renamed.get(keyOf(ref)) ?? OPEN_MASK;
     const hiddenIn = (ref: TableRef): ColumnMask =>
       combined(
-        ...withOriginals(ref).flatMap((one) => [rules.maskOf(one), renamed.get(keyOf(one)) ?? OPEN_MASK]),
+        ...withOriginals(ref).flatMap((one) => [rules.maskOf(one), recordedFor(one)]),
+        isUndoTable(ref.table) ? recordedFor(droppedIn(ref)) : OPEN_MASK,
       );
     const hide = (mask: ColumnMask, ...tables: TableRef[]): void => {
-      for (const key of tables.map(keyOf)) renamed.set(key, combined(renamed.get(key) ?? OPEN_MASK, mask));
+      for (const table of tables) renamed.set(keyOf(table), combined(recordedFor(table), mask));
+    };
+    const forget = (ref: TableRef): void => {
+      if (!isWorkingTable(ref.table)) hide(recordedFor(ref), droppedIn(ref));
+      renamed.delete(keyOf(ref));
     };
     for (const rename of renames)
       if (rename.of === 'columns') {
@@ -135,7 +147,7 @@ export class HiddenColumns {
       } else if (rename.of === 'table' || rename.of === 'copy') hide(hiddenIn(rename.from), rename.to);
       else if (rename.of === 'selected')
         hide(maskOfAnyTable(this.#record.exclusions, rename.isSent), rename.to);
-      else if (this.#mayForget(rename.table, transaction)) renamed.delete(keyOf(rename.table));
+      else if (this.#mayForget(rename.table, transaction)) forget(rename.table);
     return this.#with(this.#record, renamed);
   }
 
