@@ -33,7 +33,10 @@ function withRefusals(t: TestContext, { ports: { members } }: Stage) {
   return state;
 }
 
-/** Returns the values that each condition takes after the edit, without repeats. `old` is for kubectl wait. */
+/**
+ * Returns the values that each condition takes after the edit, without repeats. A value ends in `old` if it
+ * is of an earlier generation, which `kubectl wait` ignores.
+ */
 async function valuesAfter(stage: Stage, edit: () => unknown, reconciles = 0) {
   const values = { Ready: [], Available: [], Degraded: [], Progressing: [] } as Record<string, string[]>;
   edit();

@@ -1,4 +1,4 @@
-/** `npm run bench:reconciler` measures whether the reconciler's memory grows with the number of reconciles. */
+/** `npm run bench:reconciler` measures whether the reconciler grows with the number of its reconciles. */
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
