@@ -201,9 +201,12 @@ test("a member's admin port counts as usable for Group Replication only if the a
 describe('a failed connection to a seed', () => {
   const message =
     'Failed to establish MySQL client connection in Group Replication. Error establishing connection.';
-  async function troubleAfter(times: number, { note = '', state = 'OFFLINE', bootstrapping = '0' } = {}) {
+  async function troubleAfter(
+    times: number,
+    { note = '', state = 'OFFLINE', bootstrapping = '0', logged = message } = {},
+  ) {
     await using server = await scriptedServer('8.4.3', (statement) => {
-      if (statement.includes('starts.times')) return { message, times: `${times}`, ago: '9' };
+      if (statement.includes('starts.times')) return { message: logged, times: `${times}`, ago: '9' };
       if (statement.includes('group_seeds AS note')) return { note, now: '10' };
       if (statement.includes('AS bootstrapping')) return { bootstrapping };
       return statement.includes('MEMBER_STATE') ? { id: SCRIPTED_UUID, state } : undefined;
@@ -226,6 +229,13 @@ describe('a failed connection to a seed', () => {
   test('the report of a member blames no firewall during its first join, or after the group has admitted it', async () => {
     assert.equal(await troubleAfter(1), '');
     assert.equal(await troubleAfter(2, { state: 'RECOVERING' }), '');
+  });
+
+  test('the report of a member quotes a seed that is up but refuses the connection only after a start has failed, and blames no firewall', async () => {
+    const logged = message.replace('establishing connection', 'sending connection delegation command');
+    assert.equal(await troubleAfter(1, { logged }), '');
+    assert.equal(await troubleAfter(1, { logged, state: 'RECOVERING' }), '');
+    assert.equal(await troubleAfter(2, { logged }), logged);
   });
 });
 

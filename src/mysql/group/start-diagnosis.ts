@@ -24,6 +24,11 @@ export const needsClone = (trouble: string): boolean =>
   trouble.startsWith(NO_DONOR) || LOGS_PURGED.test(trouble);
 
 /**
+ * The beginning of the log messages about a failed connection to a seed. A successful join logs one for each
+ * seed that is down, or that is up but not in the group yet.
+ */
+const SEED_FAILURE = 'Failed to establish MySQL client connection in Group Replication';
+/**
  * Matches the log message MY-013780 about a failed connection between members, which does not name the port.
  */
 const NO_CONNECTION =
@@ -70,7 +75,9 @@ export async function diagnoseStart(
   const hasFailed = async (): Promise<boolean> =>
     !isRecovering &&
     (recorded !== undefined || times > 1 || (await session.server.value(IS_BOOTSTRAPPING)) === '1');
-  const explained = NO_CONNECTION.test(message) ? explainNoConnection(message, await hasFailed()) : message;
+  const explained = message.startsWith(SEED_FAILURE)
+    ? explainNoConnection(message, await hasFailed())
+    : message;
   return {
     refused,
     trouble: refused && explained ? await withPersistedAdvice(explained, session) : explained,
@@ -78,12 +85,11 @@ export async function diagnoseStart(
 }
 
 /**
- * Rewrites the log message about a failed connection between members. If START GROUP_REPLICATION has failed,
- * the message gets advice on firewalls. Otherwise the result is empty, because a successful join logs the
- * same message for each seed that is down.
+ * Rewrites a log message about a failed connection to a seed. The result is empty until START
+ * GROUP_REPLICATION has failed. After that, a seed that could not be reached gets advice on firewalls.
  */
 const explainNoConnection = (message: string, hasFailed: boolean): string =>
-  message.replace(NO_CONNECTION, hasFailed ? `$1: ${PORTS_ADVICE}` : '');
+  hasFailed ? message.replace(NO_CONNECTION, `$1: ${PORTS_ADVICE}`) : '';
 
 /** Strips the server's "Plugin … reported" wrapper from a log message. */
 const unwrapped = (message: string): string => message.replace(/^Plugin \w+ reported: '(.*)'$/s, '$1');
