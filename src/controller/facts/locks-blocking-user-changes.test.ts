@@ -15,10 +15,18 @@ const DATABASES = [
  */
 function judge(
   postponed: string[],
-  { onPrimary = [] as string[], onSecondary = [] as string[], seconds = 60, digest = 'set', age = 10 },
+  {
+    onPrimary = [] as string[],
+    onSecondary = [] as string[],
+    seconds = 60,
+    digest = 'set',
+    age = 10,
+    wanted = {},
+  },
 ) {
   const users = {
     digest: 'set',
+    drops: { 'spec.databases[gone]': 'uid 1' },
     postponed: { fields: postponed.map((name) => `spec.databases[${name}]`), at: 0 },
   };
   const members = [onPrimary, onSecondary].map((locked, ordinal) => {
@@ -30,7 +38,7 @@ function judge(
     return { name: `db-${ordinal}`, report: { users, lastingLocks } } as unknown as MemberView;
   });
   return userLocksOf(
-    { databases: DATABASES, users: [], digest },
+    { databases: DATABASES, users: [], digest, ...wanted },
     members[0],
     members,
     new Date(seconds * 1_000),
@@ -69,4 +77,16 @@ test('a short transaction delays an ALTER DATABASE without being named in the st
   const { isDue, waits } = judge(['shop'], { onSecondary: ['shop'], age: 0 });
   assert.deepEqual([isDue, waits], [false, {}]);
   assert.equal(judge(['old'], { onPrimary: ['old'], age: 0 }).isDue, true);
+});
+
+test('while a lock blocks all changes, the status names the drop or the postponed entry that waits, or else the lists that the spec has', () => {
+  const named = (postponed: string[], digest: string, wanted = {}) =>
+    Object.keys(judge(postponed, { digest, wanted, onSecondary: [ALL_ACCOUNTS] }).waits);
+  const users = [{ name: 'app' }];
+  const drops = { 'spec.databases[gone]': 'uid 1', 'spec.databases[old]': 'uid 2' };
+  assert.deepEqual(named([], 'new', { users, drops }), ['spec.databases[old]']);
+  assert.deepEqual(named(['shop'], 'set', { users }), ['spec.databases[shop]']);
+  assert.deepEqual(named([], 'new'), ['spec.databases']);
+  assert.deepEqual(named([], 'new', { users, databases: [] }), ['spec.users']);
+  assert.deepEqual(named([], 'new', { users }), ['spec.databases or spec.users']);
 });

@@ -8,7 +8,7 @@ import {
   LONG_HELD_SECONDS,
   type LockHolder,
 } from '../../mysql/activity/describe-lock-holders.ts';
-import type { RefusedEntries, WantedUsers } from '../../mysql/members-interface.ts';
+import type { RefusedEntries, SetUsersResult, WantedUsers } from '../../mysql/members-interface.ts';
 import { LOCK_TIMEOUT_SECONDS } from '../../mysql/sql/lock-timeouts.ts';
 import type { MemberView } from './member-view.ts';
 
@@ -58,12 +58,30 @@ export const accountsLockOn = (online: readonly MemberView[]): MemberLock | unde
 export const describeWait = ({ member, holder }: MemberLock): string =>
   `the change waits for ${describeHolder(holder)} on ${member}, which holds a lock, and is tried again. ${howToRelease(holder)}`;
 
+/**
+ * Returns the spec fields to name while a lock blocks all changes: the postponed entries and the new drop
+ * requests. The digest does not reveal which other entry was edited, so without those the lists are named.
+ */
+function waitingFields(
+  { databases, users, drops = {} }: WantedUsers,
+  last: SetUsersResult | undefined,
+  postponed: readonly string[],
+): readonly string[] {
+  const requested = Object.keys(drops).filter(
+    (field) => drops[field] && drops[field] !== last?.drops?.[field],
+  );
+  if (postponed.length + requested.length > 0) return [...postponed, ...requested];
+  if (databases.length === 0) return ['spec.users'];
+  return [users.length === 0 ? 'spec.databases' : 'spec.databases or spec.users'];
+}
+
 export function userLocksOf(
-  { databases, digest }: WantedUsers,
+  wanted: WantedUsers,
   primary: MemberView | undefined,
   online: readonly MemberView[],
   now: Date,
 ): UserLocks {
+  const { databases, digest } = wanted;
   const last = primary?.report?.users;
   const isNew = last?.digest !== digest;
   const { fields: postponed = [], at = 0 } = (!isNew && last?.postponed) || {};
@@ -73,7 +91,9 @@ export function userLocksOf(
       isDue: false,
       isPostponed: true,
       locked: [],
-      waits: { 'spec.users': describeWait(accountsLock) },
+      waits: Object.fromEntries(
+        waitingFields(wanted, last, postponed).map((field) => [field, describeWait(accountsLock)]),
+      ),
     };
 
   // Dropping a database is postponed only by a long-held lock on the primary, since readers on a secondary

@@ -110,7 +110,7 @@ export function keptAwakeBy(facts: Facts): readonly string[] {
     ...sourcesBehind(facts).map((name) => `the MysqlSource ${name} has not delivered everything`),
     observed.jobs.isUndoing && 'an undo is running',
     unlogged.isSuspected && 'the members are being compared',
-    users && !users.areSet && 'spec.users is being applied',
+    users && !users.areSet && 'spec.databases and spec.users are being applied',
     members.some(({ pod }) => !pod || !isReady(pod)) && 'a member is not ready',
   ].filter((reason) => typeof reason === 'string');
 }
