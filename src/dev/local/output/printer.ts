@@ -34,6 +34,11 @@ const SUBJECT_WIDTH = 40;
 /** The HTTP status with which the reconciler accepts an event. */
 const ACCEPTED = 204;
 
+/** The HTTP status with which the API server refuses a write to an object that has changed since its read. */
+const CONFLICT = 409;
+/** The number of consecutive conflicts from which they are no longer ordinary, and are shown as a failure. */
+const LASTING_CONFLICTS = 5;
+
 const readiness = (ready: boolean): Pick<Row, 'what' | 'colour'> =>
   ready ? { what: 'ready', colour: 'green' } : { what: 'wait', colour: 'yellow' };
 
@@ -46,6 +51,8 @@ export class Printer {
    * not shown.
    */
   readonly #lastLines = new Map<string, string>();
+  /** The number of consecutive reconciles of each Mysql that have ended in a conflict. */
+  readonly #conflicts = new Map<string, number>();
   /** The `mysql` command line that connects to each primary or pooler, by the Service's `namespace/name`. */
   readonly clients = new Map<string, string>();
   readonly #listeners = new Set<(row: Row) => void>();
@@ -120,16 +127,28 @@ export class Printer {
     const isDispatch = key === refKey(TENANT_SCAN_SUBJECT);
     // A successful scan of MysqlDatabases needs no line, because each MysqlDatabase gets its own.
     if (isDispatch && !failure) return;
-    const colour = failure ? 'red' : state === 'Healthy' ? 'green' : 'yellow';
-    const text = `${state}: ${message}${failure ? ` (${failure.message})` : ''}`;
+    const shown = this.#failureToShow(key, failure);
+    const colour = shown ? 'red' : state === 'Healthy' ? 'green' : 'yellow';
+    const text = `${state}: ${message}${shown ? ` (${shown.message})` : ''}`;
     const isRepeat = this.#lastLines.get(key) === text;
-    if (writes === 0 && isRepeat) return;
+    if (writes === 0 && isRepeat && shown === failure) return;
     this.#lastLines.set(key, text);
     this.#row(
       { what: 'state', colour, subject: isDispatch ? 'MysqlDatabases' : `Mysql ${key}`, text },
       { pass: key, state, message, writes, ...(failure ? { failure: failure.message } : {}) },
       { isDetail: isRepeat },
     );
+  }
+
+  /**
+   * Returns the failure unless it is an occasional conflict. Conflicts are normal, because Kubernetes writes
+   * to the same objects as the reconciler, and the next reconcile resolves them. `--verbose` shows all.
+   */
+  #failureToShow(key: string, failure: ReconcileResult['failure']): ReconcileResult['failure'] {
+    const conflicts = failure?.code === CONFLICT ? (this.#conflicts.get(key) ?? 0) + 1 : 0;
+    this.#conflicts.set(key, conflicts);
+    const isOrdinary = conflicts > 0 && conflicts < LASTING_CONFLICTS;
+    return isOrdinary && this.#format !== 'verbose' ? undefined : failure;
   }
 
   step({ subject, text, failed }: JobStepOutcome): void {
