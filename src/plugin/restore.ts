@@ -16,6 +16,19 @@ import { waitForArchive, waitForTransaction } from './wait-for-archive.ts';
  */
 const STUCK: ReadonlySet<string> = new Set(['Restoring', 'Invalid', 'NameConflict', 'Refused']);
 
+/**
+ * Matches the message of Ready after an attempt that could not reach the recovery target. Only those errors
+ * quote the target's value (backup/restore/recovery-target-errors.ts), and each retry would repeat them.
+ */
+const UNREACHABLE_TARGET = /has not succeeded yet: (.*spec\.restore\.(?:targetTime|beforeGtid) \(.*)/s;
+
+/** Returns why the restore cannot finish until the user acts, or undefined if it may still succeed. */
+export function whyRestoreIsStuck(status: Mysql['status']): string | undefined {
+  const degraded = conditionOf(status, 'Degraded');
+  if (degraded?.status === 'True' && STUCK.has(degraded.reason)) return degraded.message;
+  return UNREACHABLE_TARGET.exec(conditionOf(status, 'Ready')?.message ?? '')?.[1];
+}
+
 type Target = Pick<NonNullable<MysqlSpec['restore']>, 'targetTime' | 'beforeGtid' | 'skipGtids'>;
 
 function targetOf({ at, before }: Invocation): Target {
@@ -93,11 +106,11 @@ export async function restore(invocation: Invocation): Promise<number> {
     read: () => kubectl.json<Mysql>('get', 'mysql', copy),
     seconds: JOB_DEADLINE_SECONDS,
     isDone: ({ status: live }) => {
-      const degraded = conditionOf(live, 'Degraded');
-      if (degraded?.status === 'True' && STUCK.has(degraded.reason))
+      const why = whyRestoreIsStuck(live);
+      if (why !== undefined)
         throw new CommandError(
           [
-            degraded.message,
+            why,
             `To change its spec, which restarts the restore: ${kubectl.typed(`kubectl edit mysql ${copy}`)}`,
             `To try again, use another name. Or remove ${copy} and its volume claims, which loses all that they hold:`,
             `  ${kubectl.typed(`kubectl delete mysql ${copy}`)}`,

@@ -52,7 +52,10 @@ export const noSuchBackup = (
 
 export const tooEarly = (cutoff: Cutoff, place: string, oldest: Backup, newest: Backup): Permanent =>
   new Permanent(
-    `the backups in ${place} are of ${oldest.time} to ${newest.time}, and none is as old as ${asked(cutoff)}: ` +
+    (oldest.name === newest.name
+      ? `the only backup in ${place} is of ${oldest.time}, so`
+      : `the backups in ${place} are of ${oldest.time} to ${newest.time}, and`) +
+      ` none is as old as ${asked(cutoff)}: ` +
       ('before' in cutoff ? 'the state before it cannot be restored' : 'choose a later time'),
   );
 
