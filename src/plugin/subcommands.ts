@@ -3,7 +3,7 @@
  */
 
 import type { Job } from 'kubernetes-types/batch/v1.d.ts';
-import { conditionOf, isArchived, type Mysql } from '../api/mysql.ts';
+import { conditionOf, type Mysql } from '../api/mysql.ts';
 import { backupName, parsePodName, podName } from '../api/object-names-labels-and-ports.ts';
 import type { QueryLog } from '../mysql/config/query-log-limits.ts';
 import { check } from './check-operator.ts';
@@ -16,6 +16,7 @@ import { exportDump } from './dump/export/export.ts';
 import { importDump } from './dump/import/import.ts';
 import { history } from './history.ts';
 import { type Invocation, printResult, refuseExtraArguments, required } from './invocation.ts';
+import { latestRecoveryPoint } from './latest-recovery-point.ts';
 import { databasesOf } from './list-mysql-databases.ts';
 import { printQueryLog } from './print-query-log.ts';
 import { productionFacts } from './production-check-inputs.ts';
@@ -126,15 +127,12 @@ async function backup({ kubectl, args }: Invocation): Promise<number> {
 
 async function backups({ kubectl, args, json }: Invocation): Promise<number> {
   const name = required(args[0], 'the name of the Mysql');
-  const { spec, status: live } = await kubectl.json<Mysql>('get', 'mysql', name);
+  const mysql = await kubectl.json<Mysql>('get', 'mysql', name);
+  const { spec, status: live } = mysql;
   const found = live?.backup ?? {};
   if (json) return printResult(JSON.stringify(found, undefined, 2));
   const protection = conditionOf(live, 'Protected');
   const store = spec.backup?.store;
-  // While archiving keeps up, the status is updated only every ten minutes, so its recovery point would look
-  // too old.
-  const isArchiveCurrent =
-    isArchived({ spec }) && (protection?.status === 'True' || protection?.reason === 'TablesLeftOut');
   return printResult(
     [
       protection?.message ?? 'There are no backups.',
@@ -143,7 +141,7 @@ async function backups({ kubectl, args, json }: Invocation): Promise<number> {
           ['In', store ? [store.bucket, store.prefix].filter(Boolean).join('/') : undefined],
           ['Last successful backup', found.lastSuccessfulBackup?.name],
           ['Earliest recovery point', found.firstRecoverabilityPoint],
-          ['Latest recovery point', isArchiveCurrent ? 'about a minute ago' : found.lastRecoverabilityPoint],
+          ['Latest recovery point', latestRecoveryPoint(mysql)],
           ['Last verified', found.lastVerified?.time],
           ['Last equal to the live data', found.lastCompared?.time],
         ].flatMap(([what = '', value]) => (value ? [[what, value]] : [])),
