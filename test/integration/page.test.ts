@@ -60,6 +60,8 @@ describe('the page of npm start', {
       .getByText(/3 members are ONLINE; mysql-sample-[12] accepts writes/)
       .waitFor();
     await page.getByRole('list', { name: 'What happens' }).getByText('patched: primary').first().waitFor();
+    assert.equal(await page.getByText(/^204 after/).count(), 0);
+    await card().getByText('There are no backups: spec.backup is not set.', { exact: true }).waitFor();
   });
 
   test('the status page explains that it cannot restore a copy before there is a backup', async () => {
@@ -75,6 +77,7 @@ describe('the page of npm start', {
     await press('Restore a copy');
     const copy = page.getByRole('region', { name: 'default/mysql-copy' });
     await copy.getByText('Healthy', { exact: true }).waitFor({ timeout: 120_000 });
+    assert.equal(await copy.getByRole('button', { name: 'Restore a copy' }).count(), 0);
   });
 
   test("with sleep turned on, the status page's Connect button opens a connection, and the page then names that user as keeping the Mysql awake", async () => {

@@ -22,6 +22,10 @@ const MAX_MEMBERS = 9;
 /** How long the "Lose events" button stops the event source. */
 const SOURCE_OUTAGE_MS = 60_000;
 
+/** True for the Mysql that the sample manifests for a backup and a restore refer to. */
+export const isSample = ({ namespace, name }: MysqlRef): boolean =>
+  namespace === 'default' && name === 'mysql-sample';
+
 export function buttonActions(
   cluster: EmbeddedCluster,
   connect: Connect,
@@ -77,8 +81,7 @@ export function buttonActions(
     backup: (ref) => {
       const { namespace, name } = ref;
       if (!live(ref).spec.backup) {
-        if (name !== 'mysql-sample')
-          throw new Error('this Mysql has no spec.backup: see docs/user/backup.md');
+        if (!isSample(ref)) throw new Error('this Mysql has no spec.backup: see docs/user/backup.md');
         return sample('mysql-backup.yaml');
       }
       const cronJob = api.find(api.kindOf('batch/v1', 'CronJob'), namespace, backupName(name));
@@ -91,7 +94,11 @@ export function buttonActions(
     },
     restore: (ref) => {
       const { status } = live(ref);
-      if (ref.name !== 'mysql-sample' || !status?.backup?.lastSuccessfulBackup)
+      if (!isSample(ref))
+        throw new Error(
+          `this button restores only mysql-sample: run kubectl mysql restore ${ref.name} ${ref.name}-copy -n ${ref.namespace}`,
+        );
+      if (!status?.backup?.lastSuccessfulBackup)
         throw new Error('there is no backup of mysql-sample yet: back it up first');
       const copy = api.find(kind, ref.namespace, 'mysql-copy');
       if (copy && textAt(copy, 'metadata', 'name'))

@@ -4,14 +4,26 @@
  */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { STATUS } from '../../../runtime/server/response-status.ts';
 
 export interface CompletedRequest {
-  /** The request's `ce-type` header. Like `subject`, it is empty if the header is missing. */
+  /** The request's `ce-type` header. Like `source` and `subject`, it is empty if the header is missing. */
   readonly type: string;
+  readonly source: string;
   readonly subject: string;
   readonly status: number;
   readonly milliseconds: number;
 }
+
+/** Matches the `ce-source` of the operator's own senders: the API server, the members and the resync. */
+const OWN_SOURCE = /^(https?:|\/mysql\/|mysql-operator\/)/;
+
+/**
+ * True if one of the operator's own senders made the request, and the reconciler accepted it or asked for it
+ * again. Every change causes several such requests, and the result of the reconcile already shows a failure.
+ */
+export const isRoutine = ({ source, status }: CompletedRequest): boolean =>
+  OWN_SOURCE.test(source) && [STATUS.done, STATUS.underWay, STATUS.retry].includes(status);
 
 interface Exchange {
   readonly request: IncomingMessage;
@@ -41,6 +53,7 @@ export function observeReconcilerRequests(
     const header = (name: string) => String(request.headers[name] ?? '');
     answered({
       type: header('ce-type'),
+      source: header('ce-source'),
       subject: header('ce-subject'),
       status: response.statusCode,
       milliseconds: Math.round(performance.now() - since),

@@ -8,14 +8,24 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import type { Mysql } from '../../../api/mysql.ts';
 import { API_VERSION, KIND, refKey } from '../../../api/object-names-labels-and-ports.ts';
+import {
+  areBackupsFailing,
+  caveatOf,
+  explainMemberState,
+  headlineOf,
+} from '../../../api/summarize-conditions.ts';
 import type { Members } from '../../../mysql/members-interface.ts';
 import type { EmbeddedCluster } from '../../fakes/embedded-cluster.ts';
 import { conditionOf, isLocalRequest, textAt } from '../../fakes/kubernetes/index.ts';
 import type { Printer, Row } from '../output/printer.ts';
-import { buttonActions, type Connect } from './button-actions.ts';
+import { buttonActions, type Connect, isSample } from './button-actions.ts';
 import { IDLE_WINDOW_MS, ScaleToZeroEstimate } from './estimate-reconciler-idle-time.ts';
 import { type Lag, lagOf } from './measure-replica-lag.ts';
-import { type CompletedRequest, observeReconcilerRequests } from './observe-reconciler-requests.ts';
+import {
+  type CompletedRequest,
+  isRoutine,
+  observeReconcilerRequests,
+} from './observe-reconciler-requests.ts';
 
 export interface PageOptions {
   readonly cluster: EmbeddedCluster;
@@ -73,18 +83,27 @@ export async function servePage(options: PageOptions): Promise<Page> {
         const { metadata, spec, status } = mysql;
         const condition = (type: string) => conditionOf(mysql as never, type);
         const key = refKey(metadata);
+        const message =
+          textAt(condition('Ready'), 'message') ?? 'The reconciler has not seen this Mysql yet.';
+        const isDegraded = condition('Degraded')?.status === 'True';
+        const degradation = textAt(condition('Degraded'), 'message') ?? '';
         return {
           key,
           size: spec.size,
-          state: textAt(condition('Ready'), 'reason') ?? 'New',
+          state: headlineOf(status),
+          hasTrouble: caveatOf(status) !== undefined || isDegraded,
           isReady: condition('Ready')?.status === 'True',
-          message: textAt(condition('Ready'), 'message') ?? 'The reconciler has not seen this Mysql yet.',
+          message,
+          degradation: isDegraded && !message.includes(degradation) ? `Degraded: ${degradation}` : undefined,
           protection: textAt(condition('Protected'), 'message'),
+          areBackupsFailing: areBackupsFailing(status),
+          isSample: isSample(metadata),
           sleeps: spec.sleep !== undefined,
           keptAwakeBy: status?.sleep?.keptAwakeBy?.join('; '),
           client: show.clients.get(key),
           members: (status?.members ?? []).map((member) => ({
             ...member,
+            explanation: explainMemberState(member.state),
             lag: lags.get(key)?.[member.name],
           })),
         };
@@ -172,8 +191,8 @@ export async function servePage(options: PageOptions): Promise<Page> {
 
   const stops = [
     show.onRow((row) => {
-      // Skip the rows about delivered events, because `observeReconcilerRequests` below adds a row for every
-      // request.
+      // Skip the rows about delivered events, because `observeReconcilerRequests` below adds a row for each
+      // request that is worth one.
       if (row.what !== 'nudge' && (row.what !== 'event' || row.colour === 'red')) add(row);
     }),
     api.onChange(scheduleUpdate),
@@ -184,7 +203,8 @@ export async function servePage(options: PageOptions): Promise<Page> {
       },
       answered: (one) => {
         sleep.answered(Date.now());
-        add(reported(one));
+        if (isRoutine(one)) scheduleUpdate();
+        else add(reported(one));
       },
     }),
   ];
