@@ -56,7 +56,7 @@ describe('member routing', () => {
     assert.deepEqual(await routingOf(stage), { mode: 'Function', message: 'db-2 has no token yet.' });
     Object.assign(stage.ports.settings, { memberRouting: false });
     stage.requests.length = 0;
-    assert.match((await routingOf(stage)).message, /^MEMBER_ROUTING is off/);
+    assert.match((await routingOf(stage)).message, /^This installation does not let the members move/);
     assert.deepEqual(
       stage.requests.filter(({ path }) => path.includes(AGENT)),
       [],

@@ -18,7 +18,10 @@ test('`kubectl mysql status` shows volume usage, the storage warning and the rou
     routing: { mode: 'Function', message: 'db-1 has no curl.' },
   });
   assert.match(text, /^db-0 .* 85% \(binlogs 20%\)/m);
-  assert.match(text, /^Storage: Nearly full\.\nRouting: Function\. db-1 has no curl\.$/m);
+  assert.match(
+    text,
+    /^Storage: Nearly full\.\nRouting: Function\. A failover may need the operator\. db-1 has no curl\.$/m,
+  );
 });
 
 test("`kubectl mysql status` omits storage and routing when the Mysql's status has neither", () => {
@@ -55,4 +58,18 @@ test('`kubectl mysql status` shows "?" instead of zero ONLINE members when avail
     / \?\/3 +\? /,
   );
   assert.partialDeepStrictEqual(summaryOf(mysql, ''), { available: false, availabilityUnknown: true });
+});
+
+test('`kubectl mysql status` qualifies the state Healthy of a Mysql that is not Ready, except in JSON', () => {
+  const ready = { type: 'Ready', reason: 'Healthy', message: 'Refused.', lastTransitionTime: '' };
+  const status: MysqlStatus = { conditions: [{ ...ready, status: 'False' }] };
+  assert.match(shown(status), /^db {2}Healthy, but not Ready$/m);
+  assert.equal(summaryOf({ ...aMysql(), status }, '').state, 'Healthy');
+});
+
+test('`kubectl mysql status` explains the member state Unanswering', () => {
+  assert.match(
+    shown({ members: [{ name: 'db-0', state: 'Unanswering' }] }),
+    /Unanswering .* its pod runs, but mysqld does not answer the operator$/m,
+  );
 });

@@ -2,6 +2,7 @@
 import type { Event } from 'kubernetes-types/core/v1.d.ts';
 import { conditionOf, type Mysql, type MysqlStatus } from '../api/mysql.ts';
 import { traitsOf } from '../api/state-traits.ts';
+import { caveatOf, explainMemberState, headlineOf } from '../api/summarize-conditions.ts';
 import { CommandError, Forbidden, type Kubectl } from './client/kubectl.ts';
 import { age, type Paint, table } from './client/terminal-format.ts';
 import { findingLines } from './promote-obstacles.ts';
@@ -121,7 +122,7 @@ export function details(
     return own ? `${own.usedPercent}% (binlogs ${own.binlogPercent}%)` : '-';
   };
   const lines = [
-    `${paint('bold', metadata.name)}  ${paint(needsAttention(mysql) ? 'red' : 'green', stateOf(mysql))}`,
+    `${paint('bold', metadata.name)}  ${paint(needsAttention(mysql) || caveatOf(status) ? 'red' : 'green', headlineOf(status))}`,
     headline,
     '',
     table([
@@ -133,7 +134,7 @@ export function details(
         version ?? '-',
         ...(usage ? [volumeOf(name)] : []),
         ...(hasLag ? [lagText(lagSeconds, lagging)] : []),
-        unlessShown(message),
+        unlessShown(message) || (explainMemberState(state) ?? ''),
       ]),
     ]),
     '',
@@ -211,7 +212,7 @@ function followLines({ spec, status }: Mysql): string[] {
 }
 
 const routingLine = ({ mode, message }: NonNullable<MysqlStatus['routing']>): string =>
-  `Routing: ${mode}. ${message ?? (mode === 'Member' ? 'A failover does not need the operator.' : '')}`.trimEnd();
+  `Routing: ${mode}. A failover ${mode === 'Member' ? 'does not' : 'may'} need the operator. ${message ?? ''}`.trimEnd();
 
 const timeOf = ({ lastTimestamp, eventTime, metadata }: Event): number =>
   Date.parse(`${lastTimestamp ?? eventTime ?? metadata.creationTimestamp ?? ''}`) || 0;

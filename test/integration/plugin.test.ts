@@ -340,7 +340,7 @@ describe('kubectl mysql', { skip: withoutKubectl }, () => {
     const [, cause = ''] = output.split('\n');
     assert.match(cause, /db-1 does not answer/);
     assert.equal(output.split(cause).length, 2, output);
-    assert.match(output, /^db-1 .*Unanswering +8\.4\.0 +0% \(binlogs 0%\)$/m);
+    assert.match(output, /^db-1 .*Unanswering +8\.4\.0 +0% \(binlogs 0%\) +its pod runs, but mysqld does/m);
     assert.match(output, /Next: {2}kubectl logs db-1 -c mysqld\n$/);
     model.hang(stage.server(1), false);
     await stage.converged();

@@ -15,7 +15,7 @@ const byReconciler = (message: string): Routing => ({ mode: 'Function', message 
 export function routingOf({ observed: { mysql, children }, staying, size, name }: Facts): Routing {
   if (size < 2 || !children.configMap) return undefined;
   if (!children.configMap.data?.['member-routing'])
-    return byReconciler('MEMBER_ROUTING is off in this installation.');
+    return byReconciler('This installation does not let the members move the Services to a new primary.');
   const {
     agentAccount: ServiceAccount,
     agentRole: Role,
