@@ -122,7 +122,7 @@ test('the doorbell sends a MySQL error to a client when the wake-up times out or
   await using full = await aDoorbell({ maxHeld: 1 });
   full.dial();
   await eventually('one is held', 30, async () => full.doorbell.clients === 1);
-  await assert.rejects(full.login(), { errno: 1053, message: /1 connections wait already/ });
+  await assert.rejects(full.login(), { errno: 1053, message: /holds 1 connection already/ });
 });
 
 test("the doorbell's connectivity check reports whether it reaches the reconciler and the primary, without waking the Mysql", async () => {

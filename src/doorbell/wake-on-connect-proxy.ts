@@ -8,6 +8,7 @@ import { once } from 'node:events';
 import { createServer as createHttpServer } from 'node:http';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import type { DoorbellStatus } from '../api/sleep-state-annotation.ts';
+import { countWithNoun } from '../util/count-with-noun.ts';
 import type { Log } from '../util/log-types.ts';
 import { PrimaryDialer } from './dial-primary.ts';
 import { hold, refuse } from './hold-client.ts';
@@ -42,7 +43,10 @@ export async function startDoorbell(settings: DoorbellSettings, log: Log): Promi
     clients.add(client);
     client.on('error', () => undefined).once('close', () => clients.delete(client));
     if (held >= maxHeld)
-      return refuse(client, `Mysql ${mysql} is waking, and ${held} connections wait already. Try again`);
+      return refuse(
+        client,
+        `Mysql ${mysql} is waking, and holds ${countWithNoun(held, 'connection')} already. Try again`,
+      );
     held += 1;
     const isInTime = await hold(client, primary, bell, timeout);
     held -= 1;

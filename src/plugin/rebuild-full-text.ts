@@ -24,9 +24,10 @@ import { asHexPreparedStatements } from '../mysql/sql/cli-escaping.ts';
 import { hasSettingDependentColumn } from '../mysql/sql/parse-show-create-table.ts';
 import { QUERY_TIMEOUT_MS, type Rows } from '../mysql/sql/queryable.ts';
 import { quoteBytes } from '../mysql/sql/quote.ts';
+import { countWithNoun } from '../util/count-with-noun.ts';
 import { messageOf } from '../util/error-message.ts';
 import { CommandError, type Kubectl } from './client/kubectl.ts';
-import { countWithNoun, withProgress } from './client/progress.ts';
+import { withProgress } from './client/progress.ts';
 import { ReopeningSession } from './client/reopening-session.ts';
 import { primaryOf } from './client/sql-session.ts';
 

@@ -3,6 +3,8 @@
  * connections and a Service routes only new ones. It first waits for the role label to change, or the clients
  * would reconnect to the same member.
  */
+
+import { countWithNoun } from '../../util/count-with-noun.ts';
 import { Background } from './background-runner.ts';
 import { type Context, isPrimary, type Status, type Task } from './task-types.ts';
 
@@ -80,7 +82,7 @@ export function closingSessions(context: Context, port: SessionsPort): Sessions 
 
   async function close(which: 'all' | 'refused', signal?: AbortSignal): Promise<void> {
     const count = await port.closeSessions(which, signal);
-    if (count > 0) log(`closed ${count} sessions, so that their clients connect again`, 'warn');
+    if (count > 0) log(`closed ${countWithNoun(count, 'session')}, so that clients connect again`, 'warn');
   }
 
   async function closeAfterRoute(signal: AbortSignal): Promise<void> {

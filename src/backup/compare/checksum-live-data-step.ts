@@ -5,6 +5,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { withMemberSession } from '../../mysql/sql/member-session.ts';
 import { killsSettled } from '../../mysql/sql/session.ts';
+import { countWithNoun } from '../../util/count-with-noun.ts';
 import { messageOf } from '../../util/error-message.ts';
 import { findDonors } from '../full/preflight.ts';
 import { targetOf } from '../full/query-members.ts';
@@ -36,7 +37,7 @@ export async function withRetry(
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
     try {
       const checksums = await take(attempt);
-      say(`took checksums of ${checksums.tables.length} tables at ${checksums.executed}`);
+      say(`took checksums of ${countWithNoun(checksums.tables.length, 'table')} at ${checksums.executed}`);
       if (!checksums.hadDdl) return checksums;
       say('DDL ran while the checksums were taken');
       doubtful = checksums;

@@ -7,6 +7,7 @@ import { prepareSession, queryGtidExecuted } from '../../mysql/checksum/prepare-
 import { listTables } from '../../mysql/sql/catalog.ts';
 import type { Queryable } from '../../mysql/sql/queryable.ts';
 import { type PrivateServer, withPrivateServer } from '../../private-server/control-temporary-mysqld.ts';
+import { countWithNoun } from '../../util/count-with-noun.ts';
 import type { BackupJobContext } from '../job/context-and-shared-paths.ts';
 import { readChecksums, type TableSum } from '../job/live-table-checksums-file.ts';
 import { readStoppedReplay, verificationStopMessage } from '../restore/explain-stopped-replay.ts';
@@ -33,11 +34,11 @@ export const compare = ({ settings, say, signal }: BackupJobContext): Promise<Te
       say(`not compared: ${live.why}`);
       return notCompared(outcome.verified, live.why);
     }
-    say(`comparing ${live.tables.length} tables`);
+    say(`comparing ${countWithNoun(live.tables.length, 'table')}`);
     const restored = await restoredChecksums(server);
     const differing = differingTables(live.tables, restored.tables);
     for (const name of differing) say(`${name} differs`);
-    say(`${differing.length} tables differ`);
+    say(`found differences in ${countWithNoun(differing.length, 'table')}`);
     return verdictOf(outcome.verified, live, restored);
   });
 

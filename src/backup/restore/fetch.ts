@@ -7,6 +7,7 @@ import { readFile, rm, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Permanent } from '../../errors.ts';
 import { formatGtidSet, intersection, isEmpty, parseGtidSet, sameGtids, union } from '../../mysql/gtid.ts';
+import { countWithNoun } from '../../util/count-with-noun.ts';
 import { type BackupJobContext, SHARED } from '../job/context-and-shared-paths.ts';
 import { formatTerminationMessage } from '../job/format-termination-message.ts';
 import { formatSize, Progress } from '../job/log-transfer-progress.ts';
@@ -101,7 +102,7 @@ async function download(found: RestorePlan, job: BackupJobContext): Promise<void
   const { backup, segments } = plan;
   const { name, time, gtidExecuted } = backup;
   const total = segments.reduce((sum, { bytes }) => sum + bytes, backup.bytes);
-  const more = segments.length > 0 ? ` and ${segments.length} binlog segments after it` : '';
+  const more = segments.length > 0 ? ` and ${countWithNoun(segments.length, 'binlog segment')} after it` : '';
   say(`fetching backup ${name} of ${time}${more}, ${formatSize(total)}, from ${settings.place}`);
   using progress = new Progress(total, say);
   await using _server = await serveProgress(progress, settings.progress, say);

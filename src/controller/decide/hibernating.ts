@@ -1,6 +1,7 @@
 /** The rule for the state Hibernating, which stops all members when `spec.size` is 0. */
 
 import { millisOf } from '../../api/timestamp.ts';
+import { countWithNoun } from '../../util/count-with-noun.ts';
 import type { Facts } from '../facts/facts.ts';
 import { isBucketDamaged } from '../features/backup/facts-bucket-check.ts';
 import { shutdownStep } from './archive-before-shutdown.ts';
@@ -58,7 +59,7 @@ export const hibernating: Rule = (facts) => {
     const { waitsFor, ...step } = shutdownStep(facts, forBackup ?? archiveTimeoutMs(facts));
     if (forBackup !== undefined) {
       const minutes = Math.ceil(forBackup / 60_000);
-      const message = `The bucket has lost objects. Waiting for a new backup, for ${minutes} minutes at most. Then the members stop.`;
+      const message = `The bucket has lost objects. Waiting for a new backup, for ${countWithNoun(minutes, 'minute')} at most. Then the members stop.`;
       return { ...step, state: 'Hibernating', message, transitional: true };
     }
     if (waitsFor) {
@@ -68,7 +69,7 @@ export const hibernating: Rule = (facts) => {
     return {
       ...step,
       state: 'Hibernating',
-      message: `Stopping ${replicas} members; their volumes stay.`,
+      message: `Stopping ${countWithNoun(replicas, 'member')}; the data is kept.`,
       transitional: true,
       // Keep a higher count that was recorded earlier. Replicas that were raised by hand since then do not
       // show how many volumes have data.

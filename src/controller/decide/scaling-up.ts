@@ -1,5 +1,6 @@
 /** The rules that add replicas to the StatefulSet, with the state ScalingUp. */
 
+import { countWithNoun } from '../../util/count-with-noun.ts';
 import type { Facts } from '../facts/facts.ts';
 import { rollingOutNewSpec } from './rolling-out.ts';
 import type { Conclusion, Rule } from './rule-types.ts';
@@ -48,7 +49,7 @@ export const startingMembersWithVolumes: Rule = (facts) => {
 
 const growing = ({ size, replicas }: Facts): Conclusion => ({
   state: 'ScalingUp',
-  message: `Adding ${size - replicas} members to the existing ${replicas}.`,
+  message: `Adding ${countWithNoun(size - replicas, 'member')} to the existing ${replicas}.`,
   transitional: true,
   membership: { replicas: size },
 });

@@ -8,6 +8,7 @@ import { hasUnreconciledEdit } from '../../api/source.ts';
 import type { Cluster } from '../../kubernetes/client-interface.ts';
 import { readSources } from '../../kubernetes/list-sources.ts';
 import type { ReconcileResult } from '../../runtime/server/reconcile-result.ts';
+import { countWithNoun } from '../../util/count-with-noun.ts';
 import { unreconciledEdit } from './unreconciled-edits.ts';
 
 /**
@@ -34,6 +35,6 @@ export async function enqueueMissedEdits(
     }
   for (const source of await readSources(cluster, undefined, signal))
     if (hasUnreconciledEdit(source)) enqueueSource(refOf(source));
-  const message = `the adapter was replaced: ${missed} Mysqls have changes that are not reconciled`;
+  const message = `the adapter was replaced: found unreconciled changes in ${countWithNoun(missed, 'Mysql')}`;
   return { state: 'Resynced', message, uid: undefined, writes: 0, again: false, failure: undefined };
 }

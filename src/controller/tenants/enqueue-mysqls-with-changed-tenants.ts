@@ -3,6 +3,7 @@ import type { MysqlDatabase } from '../../api/database.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { asFailure, type Failure } from '../../errors.ts';
 import type { ReconcileResult } from '../../runtime/server/reconcile-result.ts';
+import { countWithNoun } from '../../util/count-with-noun.ts';
 import { forEachConcurrently } from '../../util/for-each-concurrently.ts';
 import type { Sources } from '../observe/observe.ts';
 import { PAGE_SIZE } from '../resync/missed-events.ts';
@@ -41,6 +42,6 @@ export async function enqueueMysqlsWithChangedTenants(
     }
   failure ??= survey?.failure;
   await writeEach(survey?.newlyRefused ?? [], (one) => writeStatus(one, notShared(one), sources, signal));
-  const message = `${changed} Mysqls have MysqlDatabases that are not reconciled`;
+  const message = `found unreconciled MysqlDatabases of ${countWithNoun(changed, 'Mysql')}`;
   return { state: 'Resynced', message, uid: undefined, writes, again: false, failure };
 }

@@ -469,7 +469,7 @@ test('sharing.perNamespace limits each namespace separately, and counts the data
   await site.put(aDatabase('a/three'));
   assert.match(
     currentReadyCondition(site.object('a/three'))?.message ?? '',
-    /may have 1 databases, and has one/,
+    /may have 1 database, and has one/,
   );
 });
 

@@ -107,7 +107,7 @@ export class ConnectionQuota {
     return {
       reason: 'QuotaExceeded',
       message:
-        `${fieldOf('users', user)}: ${effect}, because this namespace's ${this.#quota} connections are taken (${abbreviateList(holders.slice(0, MAX_NAMED), holders.length)}).` +
+        `${fieldOf('users', user)}: ${effect}, because this namespace's ${this.#quota} ${this.#quota === 1 ? 'connection is' : 'connections are'} taken (${abbreviateList(holders.slice(0, MAX_NAMED), holders.length)}).` +
         " Lower a user's maxConnections, or ask the Mysql's owner to raise spec.sharing.perNamespace.maxConnections.",
     };
   }

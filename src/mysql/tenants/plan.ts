@@ -1,5 +1,6 @@
 /** Decides which MysqlDatabase gets which database, and plans the steps for all tenants. It does no I/O. */
 
+import { countWithNoun } from '../../util/count-with-noun.ts';
 import { dropIdOf } from '../accounts/database-incarnations.ts';
 import { type Owner, ownerKey, ownersByKey } from '../accounts/tenant-owners-table.ts';
 import { dropRefusal } from './drop-refusal-messages.ts';
@@ -171,7 +172,7 @@ class Planner {
       .slice(0, 10)
       .map(({ name }) => name)
       .join(', ');
-    const message = `This namespace may have ${maxDatabases} databases, and has ${names || 'none'}: drop one with ensure: absent, or ask for more.`;
+    const message = `This namespace may have ${countWithNoun(maxDatabases, 'database')}, and has ${names || 'none'}: drop one with ensure: absent, or ask for more.`;
     return { reason: 'QuotaExceeded', message };
   }
 

@@ -1,4 +1,4 @@
-/** Shows the progress of long commands, and formats sizes and counts for messages. */
+/** Shows the progress of long commands, and formats sizes for messages. */
 
 /**
  * Runs `work` and prints its progress on standard error. On a terminal, one line is updated in place.
@@ -20,6 +20,3 @@ export async function withProgress<T>(describe: () => string, work: () => Promis
 
 export const formatBytes = (bytes: number): string =>
   bytes < 1e6 ? `${Math.ceil(bytes / 1e3)} kB` : `${(bytes / 1e6).toFixed(1)} MB`;
-
-export const countWithNoun = (count: number, noun: string): string =>
-  `${count} ${noun}${count === 1 ? '' : 's'}`;

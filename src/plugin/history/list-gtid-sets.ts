@@ -1,8 +1,8 @@
 /** Gives the GTID sets of a listing, in the form that `kubectl mysql undo` takes. */
 import type { History, HistoryEntry } from '../../api/history.ts';
 import { formatGtidSet, parseGtidSet } from '../../mysql/gtid.ts';
+import { countWithNoun } from '../../util/count-with-noun.ts';
 import { groupBy } from '../../util/group-by.ts';
-import { countWithNoun } from '../client/progress.ts';
 
 const MAX_SESSIONS = 5;
 

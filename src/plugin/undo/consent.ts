@@ -1,6 +1,6 @@
 /** Collects the user's consent to a plan, from flags and questions, and keeps it for a later plan. */
 import type { UndoAnswer, UndoPlan } from '../../api/undo.ts';
-import { countWithNoun } from '../client/progress.ts';
+import { countWithNoun } from '../../util/count-with-noun.ts';
 import { countConflicts } from './format-plan.ts';
 
 export interface Consents extends UndoAnswer {
@@ -45,7 +45,7 @@ export class Consent {
     const questions = {
       skipsConflicts: `Skip ${countWithNoun(countConflicts(plan), 'conflict')}, and any that arise from now on?`,
       splitsTransactions: 'Commit the rows in several transactions?',
-      setsAside: `Take ${countWithNoun(plan.keptAside?.length ?? 0, 'live object')} out of use, and keep them aside?`,
+      setsAside: `Take ${countWithNoun(plan.keptAside?.length ?? 0, 'live object')} out of use, and keep ${plan.keptAside?.length === 1 ? 'it' : 'them'} aside?`,
       isConfirmed: 'Carry out this plan?',
     };
     for (const one of this.lacking(plan)) {

@@ -1,7 +1,7 @@
 /** Defines how `kubectl mysql undo` can end, and says what that means for the data and what to do next. */
 import type { UndoPlan, UndoResult } from '../../api/undo.ts';
+import { countWithNoun } from '../../util/count-with-noun.ts';
 import { type Kubectl, quoted } from '../client/kubectl.ts';
-import { countWithNoun } from '../client/progress.ts';
 import type { Consents } from './consent.ts';
 import { countConflicts } from './format-plan.ts';
 

@@ -8,8 +8,8 @@ import { API_VERSION, KIND } from '../../api/object-names-labels-and-ports.ts';
 import type { EventReason } from '../../api/reasons.ts';
 import { timestamp } from '../../api/timestamp.ts';
 import type { UndoRequest, UndoResult } from '../../api/undo.ts';
+import { countWithNoun } from '../../util/count-with-noun.ts';
 import { AlreadyExists, CommandError, type Kubectl } from '../client/kubectl.ts';
-import { countWithNoun } from '../client/progress.ts';
 import { undoName } from './build-job.ts';
 import { countConflicts } from './format-plan.ts';
 

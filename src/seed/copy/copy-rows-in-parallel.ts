@@ -12,6 +12,7 @@ import {
 import type { CopySession, Warning } from '../../mysql/copy/raw-bytes-session.ts';
 import { quoteTable, shownTable, type Table } from '../../mysql/sql/catalog.ts';
 import { shownName } from '../../mysql/sql/quote.ts';
+import { countWithNoun } from '../../util/count-with-noun.ts';
 import { type SessionPair, streamKeyRange, streamKeyRangeWithSurrogates } from './stream-key-range.ts';
 import type { CopyVerdict, VerifyRange } from './verify-range.ts';
 
@@ -57,7 +58,7 @@ export async function copyRows(request: RowsRequest): Promise<InexactColumn[]> {
   const rowsOf = new Map<Table, number>();
   const done = { rows: 0, bytes: 0 };
   const expected = tables.reduce((sum, { rows }) => sum + rows, 0);
-  const copied = (): string => `${done.rows} rows (${Math.round(done.bytes / 2 ** 20)} MiB)`;
+  const copied = (): string => `${countWithNoun(done.rows, 'row')} (${Math.round(done.bytes / 2 ** 20)} MiB)`;
   const batches = batchesOf(request);
 
   async function copy(pair: SessionPair, chunk: Chunk): Promise<void> {
@@ -106,9 +107,12 @@ export async function copyRows(request: RowsRequest): Promise<InexactColumn[]> {
     );
   }
 
-  const timer = setInterval(() => say(`copied ${copied()} of about ${expected} rows`), PROGRESS_INTERVAL_MS);
+  const timer = setInterval(
+    () => say(`copied ${copied()} of about ${countWithNoun(expected, 'row')}`),
+    PROGRESS_INTERVAL_MS,
+  );
   await copyAll().finally(() => clearInterval(timer));
-  say(`copied and verified ${copied()} of ${tables.length} tables`);
+  say(`copied and verified ${copied()} of ${countWithNoun(tables.length, 'table')}`);
   return tables.flatMap((table) =>
     table.columns
       .filter(({ name }) => inexact.get(table)?.has(name))

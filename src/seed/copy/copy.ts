@@ -22,6 +22,7 @@ import { SERVER_SCHEMAS, shownTable } from '../../mysql/sql/catalog.ts';
 import { hasFullText } from '../../mysql/sql/parse-show-create-table.ts';
 import { shownName } from '../../mysql/sql/quote.ts';
 import { abbreviateList } from '../../util/abbreviate-list.ts';
+import { countWithNoun } from '../../util/count-with-noun.ts';
 import { copyRows, type InexactColumn } from './copy-rows-in-parallel.ts';
 import { CopyConnections, type Servers } from './manage-connections.ts';
 import { buildIndexes, postponeIndexes } from './postpone-secondary-indexes.ts';
@@ -79,7 +80,7 @@ async function copyWith(sessions: CopyConnections, request: CopyRequest): Promis
   // is open.
   const definitions = await readDefinitions(source, excluded);
   const tables = await describeAllTables(source, definitions);
-  say(`creating ${tables.length} tables`);
+  say(`creating ${countWithNoun(tables.length, 'table')}`);
   await createTables(target, definitions);
   await assertSameColumns(session, tables);
   const postponed = await postponeIndexes(target, definitions.tables, tables);

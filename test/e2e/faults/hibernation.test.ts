@@ -32,7 +32,7 @@ e2eTest(
     const { status } = await at.until('shop', 'Hibernated', 420);
     const protection = conditionOf(status, 'Protected');
     assert.deepEqual([protection?.status, protection?.reason], ['False', 'WritesMissing']);
-    const stop = at.reconciles().find(({ msg }) => msg.startsWith('Stopping 1 members'));
+    const stop = at.reconciles().find(({ msg }) => msg.startsWith('Stopping 1 member;'));
     const seconds = (Date.parse(stop?.time ?? '') - Date.parse(status?.shutdown?.since ?? '')) / 1_000;
     // Hibernation waits 120 s for the binlog upload. If only the resync noticed that timeout, stopping could
     // take up to 300 s longer.

@@ -42,7 +42,7 @@ describe('the tenants of a standby', { skip: noSite }, () => {
       await assert.rejects(logIn(port), { errno: 3118 });
       await sqlAs('standby', await site.secret('source', 'password'), port, []);
     }
-    assert.doesNotMatch(await site.kubectl(['logs', 'standby-0', '--all-containers']), /locked \d+ accounts/);
+    assert.doesNotMatch(await site.kubectl(['logs', 'standby-0', '--all-containers']), /locked \d+ account/);
   });
 
   test('unlocked tenant accounts on a standby are locked by each agent, without a new GTID or a checksum difference', async () => {

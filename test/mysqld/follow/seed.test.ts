@@ -90,7 +90,7 @@ describe('a seed by SQL', { skip: noFollower }, () => {
     await writer.query('INSERT INTO app.t (id) VALUES (2)');
     pod.log = '';
     const ended = seed(pod, source.port, MOVER).then(assert.fail, (error: Error) => error.message);
-    await eventually('the copy has begun', 120, async () => /creating \d+ tables/.test(pod.log));
+    await eventually('the copy has begun', 120, async () => /creating \d+ table/.test(pod.log));
     await kill();
     return await ended;
   }

@@ -3,6 +3,8 @@
  * so a pool would stay on a lagging secondary, or on a primary that served reads while no secondary was
  * ONLINE. Sessions that begin after the member has left connected to it deliberately, and are kept.
  */
+
+import { countWithNoun } from '../../../util/count-with-noun.ts';
 import { Background } from '../background-runner.ts';
 import { type Context, isPrimary, type Task, type Tick } from '../task-types.ts';
 
@@ -59,7 +61,10 @@ async function close(readers: readonly Reader[], { log }: Context, port: StaleRe
   let count = 0;
   for (const { id } of readers.slice(0, MAX_PER_TICK)) if (await port.kill(id)) count += 1;
   if (count > 0)
-    log(`closed ${count} sessions, so that their clients connect to the read Service again`, 'warn');
+    log(
+      `closed ${countWithNoun(count, 'session')}, so that clients connect to the read Service again`,
+      'warn',
+    );
 }
 
 /**

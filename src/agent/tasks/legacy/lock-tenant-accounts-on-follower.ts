@@ -5,6 +5,8 @@
  * Legacy (data of ab5f151): The seed of that release left the tenants' accounts unlocked on a follower, so
  * the agent locks them until the promotion.
  */
+
+import { countWithNoun } from '../../../util/count-with-noun.ts';
 import { Background } from '../background-runner.ts';
 import type { Context, Task } from '../task-types.ts';
 
@@ -37,7 +39,7 @@ export function lockingTenants({ log, repeat }: Context, port: TenantsPort): Tas
     const users = await port.unlocked(group);
     if (users.length > 0) {
       await port.lock(group, users);
-      log(`locked ${users.length} accounts of MysqlDatabases until the promotion`, 'warn');
+      log(`locked ${countWithNoun(users.length, 'account')} of MysqlDatabases until the promotion`, 'warn');
     }
     // End the sessions even if all accounts were already locked, because an earlier agent may have been
     // killed right after locking them.

@@ -8,6 +8,7 @@ import {
   comparisonRequest,
   type TablesProgress,
 } from '../../../mysql/agent-protocol/unlogged-writes-codecs.ts';
+import { countWithNoun } from '../../../util/count-with-noun.ts';
 import { messageOf } from '../../../util/error-message.ts';
 import type { Result } from '../background-runner.ts';
 import { ComparisonScheduler } from '../row-comparison-scheduler.ts';
@@ -86,7 +87,7 @@ class Comparisons {
     if (now - this.#reportedAt < Math.max(PROGRESS_PAUSE_MS, PROGRESS_SHARE * this.#scheduler.elapsed(now)))
       return;
     this.#reportedAt = now;
-    log(`compared ${progress.done} of ${progress.tables} tables`);
+    log(`compared ${progress.done} of ${countWithNoun(progress.tables, 'table')}`);
     publish('member_comparison', { id: this.#request.id, progress }, true);
   }
 

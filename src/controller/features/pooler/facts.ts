@@ -10,6 +10,7 @@ import type { PoolerReason } from '../../../api/reasons.ts';
 import { certificateIn, PAIR_KEY, textIn } from '../../../api/secret-keys-and-values.ts';
 import { millisOf } from '../../../api/timestamp.ts';
 import type { PoolerRequest } from '../../../mysql/members-interface.ts';
+import { countWithNoun } from '../../../util/count-with-noun.ts';
 import { foreignPoolerObject } from '../../desired/owned-objects-table.ts';
 import { isOurs } from '../../desired/owner-references.ts';
 import { whyNotReady } from '../../facts/pod-trouble.ts';
@@ -114,8 +115,9 @@ function verdictOf(observed: Observed, server: MysqlStatus['pooler'], hasPrimary
     if (last?.reason !== 'Serving') return NOT_CHECKED;
   }
   const connections = Math.max(...ready.map(({ pod }) => serverConnectionsOf(pod)));
+  const pods = countWithNoun(Math.max(poolerReplicas(mysql.spec), ready.length), 'pod');
   const message = [
-    `${ready.length} of ${Math.max(poolerReplicas(mysql.spec), ready.length)} pods serve, each with up to ${connections} of the primary's ${server.maxConnections} connections.`,
+    `${ready.length} of ${pods} ${ready.length === 1 ? 'serves,' : 'serve, each'} with up to ${connections} of the primary's ${server.maxConnections} connections.`,
     ...troubles(observed),
     ...certificateFaults(observed),
     unusedImageWarning(mysql, observed.podDefaults),

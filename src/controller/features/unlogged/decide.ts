@@ -4,6 +4,7 @@
  */
 import { ANNOTATION } from '../../../api/object-names-labels-and-ports.ts';
 import { readValue } from '../../../mysql/agent-protocol/agent-published-values.ts';
+import { countWithNoun } from '../../../util/count-with-noun.ts';
 import { awaitingConfigValidation } from '../../decide/await-config-validation.ts';
 import { joining } from '../../decide/joining.ts';
 import { notWritable, storageDegraded } from '../../decide/member-cannot-commit.ts';
@@ -117,7 +118,7 @@ function nextStep({ name, unlogged, members, agentRelease }: Facts): Conclusion 
       `No other member is ONLINE to compare with, and one may have rows that the primary lacks; to go on without that, ${OVERRIDE}.`,
       true,
     );
-  const soFar = progress ? `: ${progress.done} of ${progress.tables} tables are done` : '';
+  const soFar = progress ? `: done with ${progress.done} of ${countWithNoun(progress.tables, 'table')}` : '';
   if (comparer) return comparing(`The agent of ${comparer.name} compares the members${soFar}.`, true);
   // Count the wait as transitional only if an agent already has the current image. Otherwise the agents must
   // be replaced first, which never happens in a transitional state.

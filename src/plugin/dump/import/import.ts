@@ -2,8 +2,9 @@
 
 import type { Mysql } from '../../../api/mysql.ts';
 import { quoteName } from '../../../mysql/sql/quote.ts';
+import { countWithNoun } from '../../../util/count-with-noun.ts';
 import { CommandError, type Kubectl } from '../../client/kubectl.ts';
-import { countWithNoun, formatBytes, withProgress } from '../../client/progress.ts';
+import { formatBytes, withProgress } from '../../client/progress.ts';
 import { primaryOf, SqlSession, toBinary, USER_SQL_OPTION } from '../../client/sql-session.ts';
 import { DumpReader, type Statement } from '../parse/classify-statements.ts';
 import { asCommandError, type DumpInput, openDumpInput } from '../parse/open-input.ts';
