@@ -93,3 +93,19 @@ test('a memory limit of 512Mi is valid for a standalone member, but a group need
   assert.equal((await after(stage, { size: 3, ...memory('1Gi') })).state, 'Healthy');
   assert.equal((await after(stage, { size: 1, ...memory('512Mi') })).state, 'Invalid');
 });
+
+test('no status message speaks of a group or a bootstrap while a single member restarts, or counts it in the plural', async () => {
+  await using stage = await aConvergedStage({ size: 1 });
+  const messages = new Set<string>();
+  for (const spec of [{ size: 1, ...memory('2Gi') }, { size: 0 }, { size: 1 }]) {
+    stage.apply(spec);
+    for (let round = 0; round < 20; round += 1) {
+      messages.add((await stage.reconcile()).message);
+      stage.advance(500);
+    }
+  }
+  const text = [...messages].join('\n');
+  assert.match(text, /^The database is unavailable until its only member answers: db-0 /m);
+  assert.match(text, /^No pods; the data of 1 member is kept\./m);
+  assert.doesNotMatch(text, /group|bootstrap|1 members/);
+});

@@ -18,7 +18,9 @@ import { markLostVolumes } from './fence-members-declared-lost.ts';
 import {
   AFTER_TOTAL_LOSS,
   acceptDataLossInstruction,
+  awaitingAllMembers,
   describeMemberProblems,
+  hasSingleMember,
   names,
 } from './message-parts.ts';
 import { adviceOnMissing } from './missing-member-advice.ts';
@@ -32,10 +34,9 @@ import { unknownAvailability } from './unreachable-member-messages.ts';
 export const awaitingUnresponsiveMembers: Rule = (facts) => {
   if (!facts.bootstrapPlan || facts.unresponsive.length === 0) return undefined;
   const { transitional, wayOut } = adviceOnMissing(facts, facts.unresponsive);
-  const finding =
-    unknownAvailability(facts) ??
-    'No member is known to be in a group, and all must answer before it can be bootstrapped.';
-  const why = isWaking(facts.observed) ? 'The members start after their sleep' : `${finding} Still missing`;
+  const doubt = unknownAvailability(facts);
+  const finding = doubt ? `${doubt} Still missing` : awaitingAllMembers(facts);
+  const why = isWaking(facts.observed) ? 'The Mysql starts after its sleep' : finding;
   return {
     state: 'FullOutage',
     message: `${why}: ${describeMemberProblems(facts.unresponsive)}.${wayOut}`,
@@ -52,11 +53,15 @@ export const busyMembers: Rule = (facts) => {
       report?.cloning || (deleting && (report || !facts.acceptedLosses.has(name))),
   );
   const cloning = busy.filter(({ report }) => report?.cloning);
+  const cause =
+    hasSingleMember(facts) && cloning.length === 0
+      ? 'it is the only member, and its pod is being replaced'
+      : 'a clone or a deletion is under way';
   return busy.length === 0
     ? undefined
     : {
         state: stateWithoutGroup(facts),
-        message: `Waiting for ${names(busy)}: a clone or a deletion is under way.${cloning.length > 0 ? ` ${describeMemberProblems(cloning)}.` : ''}`,
+        message: `Waiting for ${names(busy)}: ${cause}.${cloning.length > 0 ? ` ${describeMemberProblems(cloning)}.` : ''}`,
         transitional: true,
       };
 };
@@ -159,7 +164,9 @@ export const choosingBootstrapMember: Rule = (facts) => {
   const standalone = startsStandalone(facts, bootstrapMember);
   return {
     state: starting(facts),
-    message: `${bootstrapMember.name} has every transaction and is chosen to bootstrap the group.`,
+    message: hasSingleMember(facts)
+      ? `${bootstrapMember.name} answers, and is about to serve clients.`
+      : `${bootstrapMember.name} has every transaction and is chosen to bootstrap the group.`,
     transitional: true,
     bootstrap: {
       ...newBootstrapRecord(bootstrapMember.report, facts.at),
@@ -216,12 +223,17 @@ export const startingGroup: Rule = (facts) => {
   return (
     bootstrapMember && {
       state: starting(facts),
-      message: `${bootstrapMember.name} ${facts.bootstrapRecord?.standalone ? 'starts as a standalone server' : 'bootstraps the group'}.${lastFailure(bootstrapMember, facts)}`,
+      message: `${bootstrapMember.name} ${describeStart(facts)}.${lastFailure(bootstrapMember, facts)}`,
       transitional: true,
       actions: [bootstrap(bootstrapMember, facts)],
     }
   );
 };
+
+function describeStart(facts: Facts): string {
+  if (facts.bootstrapRecord?.standalone) return 'starts as a standalone server';
+  return hasSingleMember(facts) ? 'starts as the only member' : 'bootstraps the group';
+}
 
 /**
  * Returns a sentence on the last failed start, if there is one. Without it, a start that fails slowly would

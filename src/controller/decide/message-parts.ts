@@ -24,11 +24,20 @@ export function describeMemberProblems(memberViews: readonly MemberView[]): stri
   const problems = memberViews
     .map(
       ({ name, state, trouble, progress }) =>
-        `${name} ${trouble.replace(/[.\s]+$/, '') || `is ${state}`}${progress ? ` (${progress})` : ''}`,
+        `${name} ${trouble.replace(/[.\s]+$/, '') || (state === 'Unanswering' ? 'does not answer' : `is ${state}`)}${progress ? ` (${progress})` : ''}`,
     )
     .join('; ');
   return problems.includes(NO_DEFAULT_CLASS) ? `${problems}. ${NO_DEFAULT_CLASS_REMEDY}` : problems;
 }
+
+/** True if the Mysql has one member and is to keep that size, so that messages need not speak of a group. */
+export const hasSingleMember = ({ size, members }: Facts): boolean => size === 1 && members.length === 1;
+
+/** Returns the beginning of the message for a Mysql without a group, which the missing members complete. */
+export const awaitingAllMembers = (facts: Facts): string =>
+  hasSingleMember(facts)
+    ? 'The database is unavailable until its only member answers'
+    : 'No member is known to be in a group, and all must answer before it can be bootstrapped. Still missing';
 
 /** Returns a sentence for each member that cannot commit, with the cause and the remedy. */
 export const describeWriteBlockers = (memberViews: readonly MemberView[]): string =>

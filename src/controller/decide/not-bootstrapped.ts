@@ -5,7 +5,7 @@
 import type { State } from '../../api/reasons.ts';
 import type { Facts } from '../facts/facts.ts';
 import { holdsData } from '../facts/member-view.ts';
-import { describeMemberProblems } from './message-parts.ts';
+import { awaitingAllMembers, describeMemberProblems } from './message-parts.ts';
 import type { Rule } from './rule-types.ts';
 
 /**
@@ -17,7 +17,7 @@ export const notBootstrapped: Rule = (facts) =>
   facts.bootstrapPlan && facts.unresponsive.length > 0 && isNew(facts)
     ? {
         state: 'NotBootstrapped',
-        message: `No member is known to be in a group, and all must answer before it can be bootstrapped. Still missing: ${describeMemberProblems(facts.unresponsive)}.`,
+        message: `${awaitingAllMembers(facts)}: ${describeMemberProblems(facts.unresponsive)}.`,
         transitional: !facts.unresponsive.some(({ stuck }) => stuck),
       }
     : undefined;
