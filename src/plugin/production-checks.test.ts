@@ -20,7 +20,8 @@ const resources = { limits: { cpu: '1', memory: '2Gi' } };
 const sleep = { afterIdle: '30m' };
 /** A time at which the test restore that was scheduled for Sunday the 6th is overdue. */
 const late = { now: new Date(day(8)) };
-const protection = (status: string) => ({ conditions: [{ type: 'Protected', status }] });
+const HEALTHY = { type: 'Ready', status: 'True', reason: 'Healthy' };
+const protection = (status: string) => ({ conditions: [HEALTHY, { type: 'Protected', status }] });
 const shop = (spec: object = {}, status: object = {}) => ({
   mysql: {
     metadata: { name: 'shop', generation: 2 },
@@ -101,8 +102,9 @@ const sqlLayerKeys = { foreignKeys: { handledBy: 'SQL', childTables: ['app.c'] }
 const unstarted = { bootstrap: undefined };
 const noDefault = { classes: [{ metadata: { name: 'kept' }, provisioner: 'any' }] };
 
-const inState = (reason: string): Change =>
-  shop({}, { conditions: [...protection('True').conditions, { type: 'Ready', status: 'False', reason }] });
+const withConditions = (...conditions: object[]): Change =>
+  shop({}, { conditions: [...conditions, { type: 'Protected', status: 'True' }] });
+const inState = (reason: string): Change => withConditions({ type: 'Ready', status: 'False', reason });
 const UNAPPLIED =
   'unknown memory-limit, unknown requests, unknown backup, unknown restore, unknown compare-rows, unknown scratch-class, unknown compression';
 
@@ -171,9 +173,17 @@ const CASES: readonly (readonly [string, Change, string])[] = [
   ],
   ['Protected=False', shop({}, protection('False')), 'no backup'],
   ['Protected=Unknown', shop({}, protection('Unknown')), 'unknown backup'],
-  ['a stale status', shop({}, { observedGeneration: 1 }), UNAPPLIED],
-  ...['Paused', 'Invalid', 'NameConflict'].map((state) => [state, inState(state), UNAPPLIED] as const),
-  ['the state Joining', inState('Joining'), ''],
+  ['a stale status', shop({}, { observedGeneration: 1 }), `unknown ready, ${UNAPPLIED}`],
+  ...['Paused', 'Invalid', 'NameConflict'].map(
+    (state) => [state, inState(state), `no ready, ${UNAPPLIED}`] as const,
+  ),
+  ['the state Joining', inState('Joining'), 'no ready'],
+  [
+    'a Ready condition of an earlier generation',
+    withConditions({ ...HEALTHY, reason: 'Waking', observedGeneration: 1 }),
+    'unknown ready',
+  ],
+  ['the state Asleep', withConditions({ ...HEALTHY, reason: 'Asleep' }), ''],
   ['backups that were never verified', shop({}, { backup: {} }), 'no restore'],
   ['a failed verification after the last good one', failedOn(3), 'no restore'],
   ['a failed verification before the last good one', failedOn(1), ''],
@@ -308,6 +318,30 @@ test('the production check exits with 0 when all is ok, 3 when a result is unkno
   assert.equal(exitStatusOf(judged({})), 0);
   assert.equal(exitStatusOf(judged({ nodes: forbidden })), 3);
   assert.equal(exitStatusOf(judged({ nodes: forbidden, rules: [] })), 1);
+});
+
+test('the first row of the production check names a user that cannot log in, and a refused change', () => {
+  const drift = { type: 'Degraded', status: 'True', reason: 'AccountDrift', message: 'app is locked.' };
+  assert.deepEqual(judged(withConditions(HEALTHY, drift))[0], {
+    check: 'ready',
+    result: 'no',
+    message: 'Degraded (AccountDrift): app is locked.',
+    remedy: 'See: kubectl mysql status shop',
+  });
+  const refused = { ...HEALTHY, status: 'False', message: 'A change is not applied.' };
+  assert.equal(
+    judged(withConditions(refused))[0]?.message,
+    'Healthy, but not Ready: A change is not applied.',
+  );
+});
+
+test('the production check tells running members on a cluster without nodes from members that wait for one', () => {
+  const nodes = (change: Change) => judged(change).find(({ check }) => check === 'nodes')?.message;
+  assert.equal(
+    nodes({ members: [0, 1, 2].map(() => ({ status: { phase: 'Running' } })) }),
+    'the members run, but this cluster has no nodes',
+  );
+  assert.equal(nodes(onNodes(0)), '1 of 3 members is on a node');
 });
 
 test('the production manifest and the remedy for members that share a zone both require three zones with minDomains', () => {

@@ -9,12 +9,14 @@ import { conditionOf, type MysqlSpec, scratchClassOf } from '../api/mysql.ts';
 import { verifyName } from '../api/object-names-labels-and-ports.ts';
 import { type MysqlSource, readyConditionOf } from '../api/source.ts';
 import { traitsOf } from '../api/state-traits.ts';
+import { headlineOf } from '../api/summarize-conditions.ts';
 import { timestamp } from '../api/timestamp.ts';
 import { nextRun } from '../backup/status/next-cron-run.ts';
 import { wantsSqlLayerKeys } from '../mysql/config/configured-foreign-keys.ts';
 import { foreignKeyRisk } from '../mysql/config/foreign-key-risk.ts';
 import { canChooseForeignKeys } from '../mysql/config/foreign-keys-marker.ts';
 import { turnsOn } from '../mysql/config/validate-and-render-options.ts';
+import { countWithNoun } from '../util/count-with-noun.ts';
 import { defaultClassOf } from './default-storage-class.ts';
 import type { ProductionFacts } from './production-check-inputs.ts';
 
@@ -74,6 +76,7 @@ const notReconciled = (typed: AddKubectlOptions): Verdict =>
   unknown('the operator has not reconciled the current spec yet', wait(typed));
 
 const CHECKS: Readonly<Record<string, ProductionCheck>> = {
+  ready,
   'memory-limit': onceApplied((facts, typed) => onMembers(facts, typed, memoryLimit)),
   requests: onceApplied((facts, typed) => onMembers(facts, typed, requests)),
   nodes: (facts) => placement(facts, (hosts) => spread(hosts, 'node', 'kubernetes.io/hostname')),
@@ -106,6 +109,24 @@ export const runProductionChecks = (facts: ProductionFacts, typed: AddKubectlOpt
 export function exitStatusOf(findings: readonly Finding[]): number {
   if (findings.some(({ result }) => result === 'no')) return 1;
   return findings.some(({ result }) => result === 'unknown') ? 3 : 0;
+}
+
+/** Checks that the Mysql is Ready and not Degraded. Degraded alone reports a user that cannot log in. */
+function ready({ mysql: { metadata, status } }: ProductionFacts, typed: AddKubectlOptions): Verdict {
+  const condition = conditionOf(status, 'Ready');
+  // Ready stays True at its earlier generation while an edit wakes a sleeping Mysql.
+  const generation = condition?.observedGeneration ?? status?.observedGeneration;
+  if (!condition || generation !== metadata.generation) return notReconciled(typed);
+  const remedy = `See: ${typed(`kubectl mysql status ${metadata.name}`)}`;
+  if (condition.status !== 'True')
+    return (condition.status === 'False' ? no : unknown)(
+      `${headlineOf(status)}: ${condition.message}`,
+      remedy,
+    );
+  const degraded = conditionOf(status, 'Degraded');
+  return degraded?.status === 'True'
+    ? no(`Degraded (${degraded.reason}): ${degraded.message}`, remedy)
+    : ok(`Ready in the state ${condition.reason}, and not Degraded`);
 }
 
 const isPositive = (quantity: string | number | undefined): boolean => Number.parseFloat(`${quantity}`) > 0;
@@ -148,7 +169,11 @@ function sources({ sources: all }: ProductionFacts, typed: AddKubectlOptions): V
   if ('unreadable' in all) return unread(all, 'MysqlSources');
   const failing = all.filter(troubleOf);
   if (failing.length === 0)
-    return ok(all.length > 0 ? `${all.length} of ${all.length} are Ready` : 'it has no MysqlSource');
+    return ok(
+      all.length > 0
+        ? `${all.length} of ${all.length} ${all.length === 1 ? 'is' : 'are'} Ready`
+        : 'it has no MysqlSource',
+    );
   return no(
     failing.map((source) => `${source.metadata.name} ${troubleOf(source)}`).join(', '),
     `See: ${typed(`kubectl describe mysqlsource ${failing.map(({ metadata }) => metadata.name).join(' ')}`)}`,
@@ -182,8 +207,14 @@ function placement(
     return no(`a size of ${size} allows no failover`, `Set spec.size to ${MIN_GROUP_SIZE} or more`);
   if ('unreadable' in members) return unread(members, 'pods');
   const hosts = members.flatMap(({ spec }) => spec?.nodeName ?? []);
+  // Only the embedded cluster of `npm start` runs pods without a node.
+  if (members.some((pod) => pod.status?.phase === 'Running' && !pod.spec?.nodeName))
+    return unknown('the members run, but this cluster has no nodes', 'Check on a real cluster');
   if (hosts.length < size)
-    return unknown(`${hosts.length} of ${size} members are on a node`, 'Check again while all members run');
+    return unknown(
+      `${hosts.length} of ${size} members ${hosts.length === 1 ? 'is' : 'are'} on a node`,
+      'Check again while all members run',
+    );
   return judge(hosts);
 }
 
@@ -345,7 +376,9 @@ function sharingLimits({ mysql: { spec } }: ProductionFacts): Verdict {
   const limits = spec.sharing?.perNamespace ?? {};
   const missing = (['maxConnections', 'maxDatabases'] as const).filter((key) => limits[key] === undefined);
   if (missing.length === 0)
-    return ok(`${limits.maxConnections} connections and ${limits.maxDatabases} databases for each namespace`);
+    return ok(
+      `${countWithNoun(limits.maxConnections ?? 0, 'connection')} and ${countWithNoun(limits.maxDatabases ?? 0, 'database')} for each namespace`,
+    );
   return no(
     `one namespace can take ${limits.maxConnections ? 'any number of databases' : 'all connections'}`,
     `Set ${missing.map((key) => `spec.sharing.perNamespace.${key}`).join(' and ')}`,
@@ -368,7 +401,10 @@ function foreignKeys({ mysql: { spec, status } }: ProductionFacts): Verdict {
   if (risk) return no(risk.problem, risk.remedy);
   if (!keys)
     return status?.members?.some(({ version }) => version && canChooseForeignKeys(version))
-      ? unknown('no member has reported their kind', 'Check again while all members run')
+      ? unknown(
+          'no member has reported its kind of foreign keys',
+          'Check again while all members run. Simulated members never report it',
+        )
       : ok('no member reports MySQL 9.6 or later');
   if (keys.handledBy === 'InnoDB') return ok('InnoDB handles them');
   return ok(
