@@ -38,9 +38,9 @@ export function isApplyingUsers(facts: Facts, { state }: Decision): boolean {
  * Returns the generation of which Ready speaks. Ready stays True while an edit wakes a sleeping Mysql, so it
  * keeps the earlier generation until the users and databases are tried. `kubectl wait` honours that field.
  */
-export function readyGeneration(facts: Facts, { state }: Decision): number | undefined {
+export function readyGeneration(facts: Facts, { state }: Decision): number {
   const { mysql, sleepRecord } = facts.observed;
-  const { generation } = mysql.metadata;
+  const { generation = 0 } = mysql.metadata;
   const isBehind = TRAITS[state].isOfSleep && sleepRecord?.generation !== generation && isPending(facts);
   return (isBehind && conditionOf(mysql.status, 'Ready')?.observedGeneration) || generation;
 }
