@@ -134,12 +134,12 @@ describe('a restore to a moment', { skip: noMysqld || without('clone', '8.0.17')
         rows.push({ id: own, sent, answered: Date.now() });
       };
       // Write slowly while a Job runs, because a dozen restores have to replay these rows.
-      await using writers = clientsOf(source, 8, write, 16);
+      await using writers = clientsOf(source, 8, write, 40);
       const written = async (count: number): Promise<void> => {
         const { done } = writers;
         writers.perSecond = 1_000;
         await eventually('clients write', 60, async () => writers.done > done + count);
-        writers.perSecond = 16;
+        writers.perSecond = 40;
       };
       await written(100);
       await bucket.backUp(source);

@@ -17,7 +17,7 @@ import { applyPooled, noPooler, poolerSays } from '../support/pooled.ts';
 import { Site } from '../support/site.ts';
 
 const BUSY_CLIENTS = 6;
-const THINK_MS = 180;
+const THINK_MS = 60;
 
 describe('clients of a pooler', { skip: noPooler }, () => {
   let site: Site;
