@@ -27,7 +27,7 @@ import {
   writable,
 } from '../support/defaults.ts';
 import { ACCESS, Machine, membersOf, stateOf } from '../support/group.ts';
-import { noMysqld, without } from '../support/installation.ts';
+import { noMysqld, withAllZones, without } from '../support/installation.ts';
 import type { Pod } from '../support/pod.ts';
 
 const SPEC = { initSql: { configMap: 'schema' } };
@@ -64,7 +64,7 @@ async function earlier(machine: Machine, ordinal: number): Promise<Pod> {
 
 describe('the defaults', { skip: noMysqld || without('clone', '8.0.17') }, () => {
   test('a new member that joins pods of an earlier operator release has time zones and skips spec.initSql, and once it is the primary its writes do not break their replication', async () => {
-    await using machine = await Machine.create();
+    await using machine = await Machine.create(withAllZones());
     const pods = await Promise.all([earlier(machine, 0), earlier(machine, 1), empty(machine, 2)]);
     const [first, second, fresh] = pods;
     await bootstrap(first);
@@ -97,7 +97,7 @@ describe('the defaults', { skip: noMysqld || without('clone', '8.0.17') }, () =>
   });
 
   test('after a failover during spec.initSql, the new primary repeats no file and continues with the remaining ones', async () => {
-    await using machine = await Machine.create();
+    await using machine = await Machine.create(withAllZones());
     const pods = await Promise.all([empty(machine, 0), empty(machine, 1)]);
     const [first, second] = pods;
     const mounts = await Promise.all(pods.map((pod) => mountInitSql(pod, SPEC)));
@@ -121,7 +121,7 @@ describe('the defaults', { skip: noMysqld || without('clone', '8.0.17') }, () =>
   });
 
   test('a restore of a backup without time zone tables replays named zones, functions and MEMORY tables, and skips spec.initSql', async () => {
-    await using machine = await Machine.create();
+    await using machine = await Machine.create(withAllZones());
     const [source, copy] = await Promise.all([earlier(machine, 0), empty(machine, 0)]);
     // Run without Group Replication, which refuses writes to a MEMORY table.
     await source.sql(
@@ -184,7 +184,7 @@ describe('the defaults', { skip: noMysqld || without('clone', '8.0.17') }, () =>
   });
 
   test('time zones that a user has loaded stay after a restart, and mysqld is stopped with an error if the configured default_time_zone is not among them', async () => {
-    await using machine = await Machine.create();
+    await using machine = await Machine.create(withAllZones());
     const pod = await empty(machine, 0);
     await restart(pod);
     await pod.sql(

@@ -24,7 +24,7 @@ import {
   signal,
 } from '../support/defaults.ts';
 import { ACCESS, Machine, membersOf } from '../support/group.ts';
-import { noMysqld, without } from '../support/installation.ts';
+import { noMysqld, withAllZones, without } from '../support/installation.ts';
 import { type Pod, sqlAs } from '../support/pod.ts';
 
 const SPEC = {
@@ -52,7 +52,7 @@ describe('a new member', { skip: noMysqld || without('attributes of accounts', '
   let pod: Pod;
   let files: Mount;
   before(async () => {
-    machine = await Machine.create();
+    machine = await Machine.create(withAllZones());
     pod = await machine.pod(0);
     await pod.prepare();
     await pod.configure(LISBON);

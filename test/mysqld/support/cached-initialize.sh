@@ -19,10 +19,11 @@ template=$here/initialized/${recipe// /-}
 # Test files that start together wait for the first one, instead of all initialising the same directory.
 exec 9>"$template.lock"
 [ -d "$template" ] || flock 9
-[ ! -d "$template" ] || [ -e "$data" ] || exec cp -a "$template" "$data"
+# Four fifths of a new data directory are zeros, for which a sparse copy needs no memory.
+[ ! -d "$template" ] || [ -e "$data" ] || exec cp -a --sparse=always "$template" "$data"
 
 "$real" "$@"
-cp -a "$data" "$template.$$"
+cp -a --sparse=always "$data" "$template.$$"
 # without this file, each copy gives itself a server_uuid
 rm "$template.$$/auto.cnf"
 # another process may have been quicker

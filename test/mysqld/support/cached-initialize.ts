@@ -9,10 +9,11 @@ import { TEST_TOOLS } from '../../support/tools.ts';
 
 /**
  * Returns a folder that links to the programs in `folder`, but whose mysqld initialises each kind of data
- * directory only once. The results stay in TEST_TOOLS, for as long as that mysqld is not replaced.
+ * directory only once. The results stay in TEST_TOOLS, for as long as that mysqld is not replaced. With
+ * TEST_FEW_ZONES, its members load only the time zones of few-time-zones.sh.
  */
 export function withCachedInitialize(folder: string | undefined): string | undefined {
-  const { TEST_TEMPLATES } = process.env;
+  const { TEST_TEMPLATES, TEST_FEW_ZONES } = process.env;
   if (!folder || !TEST_TEMPLATES || !existsSync(join(folder, 'mysqld'))) return folder;
   const identity = `${resolve(folder)} ${statSync(join(folder, 'mysqld')).ctimeMs}`;
   const key = createHash('sha256').update(identity).digest('hex').slice(0, 8);
@@ -28,8 +29,12 @@ export function withCachedInitialize(folder: string | undefined): string | undef
   };
   for (const path of [cached, results]) mkdirSync(path, { recursive: true });
   link(results, 'initialized');
-  for (const name of readdirSync(folder))
-    link(resolve(folder, name), name === 'mysqld' ? 'mysqld.real' : name);
-  link(join(import.meta.dirname, 'cached-initialize.sh'), 'mysqld');
+  const standIns = new Map([['mysqld', 'cached-initialize.sh']]);
+  if (TEST_FEW_ZONES) standIns.set('mysql_tzinfo_to_sql', 'few-time-zones.sh');
+  for (const name of readdirSync(folder)) {
+    const standIn = standIns.get(name);
+    link(resolve(folder, name), standIn ? `${name}.real` : name);
+    if (standIn) link(join(import.meta.dirname, standIn), name);
+  }
   return cached;
 }

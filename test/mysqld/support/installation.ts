@@ -19,6 +19,12 @@ export const BEFORE = MYSQLD_BEFORE_DIR ? installationIn(withCachedInitialize(MY
 /** Returns the installation without the cache of data directories, for tests of the initialisation itself. */
 export const uncached = () => installationIn(MYSQLD_DIR);
 
+/**
+ * Returns the installation for tests of the time zones, whose members load all of them. The scripts look for
+ * mysql_tzinfo_to_sql beside the client.
+ */
+export const withAllZones = () => INSTALLED && { ...INSTALLED, mysql: join(MYSQLD_DIR ?? '', 'mysql') };
+
 /** Returns the path of a client program, or undefined if it is not installed beside the server. */
 function programIn(folder: string | undefined, name: string): string | undefined {
   const program = folder ? join(folder, name) : name;

@@ -5,7 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { cp, mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import tls from 'node:tls';
@@ -25,6 +25,7 @@ import { eventually } from '../../support/eventually.ts';
 import { PAIR } from '../../support/pair.ts';
 import type { Cgroup } from './cgroup.ts';
 import { INSTALLED, type Installation } from './installation.ts';
+import { copyData } from './template.ts';
 
 // The tests log in often, so they use the same cheap TLS key exchange as the operator.
 tls.DEFAULT_ECDH_CURVE = TLS_GROUPS;
@@ -109,7 +110,7 @@ export class Pod {
     await this.configure({});
     await this.setSecret(access.operator.password, access.replication.password, rootPassword);
     await this.setPair(PAIR);
-    if (template) await cp(template, this.data, { recursive: true });
+    if (template) await copyData(template, this.data);
   }
 
   /**
