@@ -1,7 +1,8 @@
 /** Implements `npm run test:all`, which runs every suite in turn on each available MySQL server and image. */
 import { spawnSync } from 'node:child_process';
 import { Misused, runScriptCli, type Values } from '../src/tools/script-cli-runner.ts';
-import { gate } from './gate.ts';
+import { gate, inOneQueue } from './gate.ts';
+import { recordGateTimes } from './gate-times.ts';
 import type { Results } from './results.ts';
 import { installedServers, resultsIn, runSteps, serversIn } from './run-steps.ts';
 import { everything, nameOf, type Step, shardOf } from './steps.ts';
@@ -17,6 +18,7 @@ Runs every suite, which takes hours, and ends with what has and has not run. Wit
   --resume                    leave out the steps, files, plans and mutants that have passed since the last run without it
   --status                    print what has and has not run, and run nothing; fails unless all have passed
   --list                      print the steps, and run none
+  --record                    copy the times of the gate's last run into test/*.json, and run nothing; use .ci/run --record
   --mysqld FOLDER,...         real servers (those of test/env/mysql.sh)
   --kubeconfig FILE           a cluster with Knative that the tests may disturb; see npm run test:cluster -- --help
   --image NAME                of the function; without it one is built, and loaded by CLUSTER_LOAD
@@ -33,6 +35,7 @@ const OPTIONS = {
   resume: { type: 'boolean', default: false },
   status: { type: 'boolean', default: false },
   list: { type: 'boolean', default: false },
+  record: { type: 'boolean', default: false },
   mysqld: { type: 'string' },
   image: { type: 'string' },
   kubeconfig: { type: 'string' },
@@ -75,10 +78,15 @@ function stepsOf(options: Options): readonly Step[] {
     cluster: kubeconfig ? ofCluster.map(([name, value]) => `--${name}=${value}`) : undefined,
   });
   const wanted = steps.filter(({ needs }) => kinds.includes(needs));
-  return shardOf(wanted, index, count);
+  const share = shardOf(wanted, index, count);
+  return isGate ? inOneQueue(share) : share;
 }
 
 async function main(options: Options): Promise<number> {
+  if (options.record) {
+    recordGateTimes(process.env.TEST_TIMES);
+    return 0;
+  }
   const steps = stepsOf(options);
   if (options.list) {
     console.log(steps.map(nameOf).join('\n'));

@@ -104,6 +104,23 @@ export function localSteps(servers: readonly Server[], includes: Filter): readon
   ];
 }
 
+/**
+ * Joins the gate's two steps of real-server tests into one, so that no core idles while the last files on 8.4
+ * end. If only one of them is here or can run, the steps stay as they are.
+ */
+export function inOneQueue(steps: readonly Step[]): readonly Step[] {
+  const [older, newer] = steps.filter(({ script, missing }) => script === 'test:mysqld' && !missing?.length);
+  if (!older || !newer) return steps;
+  const namesOf = ({ args = [] }: Step) => args.join().replace(only(), '');
+  const joined: Step = {
+    ...older,
+    on: `${older.on} and ${newer.on}`,
+    args: [only(namesOf(older), namesOf(newer)), `--on-next=${namesOf(newer)}`],
+    env: { ...older.env, MYSQLD_NEXT_DIR: newer.env?.MYSQLD_DIR },
+  };
+  return steps.filter((step) => step !== newer).map((step) => (step === older ? joined : step));
+}
+
 function clusterSteps(parts: Parts, includes: Filter): readonly Step[] {
   const included = (suite: string) =>
     clusterFilesOf(suite, '*').filter((file) => file.startsWith('test/e2e/') && includes(file));

@@ -11,6 +11,7 @@ import { buildImage, WORK } from './e2e/support/operator.ts';
 import { type Result, Results } from './results.ts';
 import { nameOf, type Server, type Step } from './steps.ts';
 import { ROOT, TOOL_IS_MISSING } from './support/run-files.ts';
+import { logTime, machineCpuSeconds } from './support/time-log.ts';
 import { TEST_TOOLS } from './support/tools.ts';
 
 /**
@@ -52,14 +53,23 @@ export async function runSteps(
   for (const step of steps) {
     if (interrupted.signal.aborted) break;
     console.log(`\n=== ${nameOf(step)}`);
-    const began = performance.now();
+    const [began, cpuBefore] = [performance.now(), machineCpuSeconds()];
     results.record(step, { outcome: 'unfinished', seconds: 0, missing: [] });
     // All suites share one operator image, so that Knative need not roll out new revisions for each.
     if (step.needs === 'cluster') built ??= buildImage(WORK);
     const args = [...(step.args ?? []), ...(step.needs === 'cluster' ? [`--image=${built}`] : [])];
     const env = { ...step.env, TEST_CHECKPOINT: results.checkpointOf(step) };
     const ended = await run({ ...step, args, env }, interrupted.signal);
-    results.record(step, { ...ended, seconds: (performance.now() - began) / 1_000 });
+    const seconds = (performance.now() - began) / 1_000;
+    results.record(step, { ...ended, seconds });
+    logTime(process.env.TEST_TIMES, {
+      kind: 'step',
+      // A long list of files is cut, because it would change with every new test.
+      name: nameOf(step).replace(/(--only=[^,]+)(,[^,]+){6,}/, '$1,…'),
+      outcome: ended.outcome,
+      seconds: Math.round(seconds),
+      cpuSeconds: Math.round(machineCpuSeconds() - cpuBefore),
+    });
   }
   return interrupted.signal.aborted;
 }

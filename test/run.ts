@@ -3,7 +3,7 @@ import { existsSync, statfsSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import { join, matchesGlob } from 'node:path';
 import { Misused, runScriptCli, type Values, wholeNumber } from '../src/tools/script-cli-runner.ts';
-import { longestFirst, recordDurations } from './durations.ts';
+import { isShort, longestFirst, recordDurations } from './durations.ts';
 import { concurrencyOf, filesOf, SUITES } from './suites.ts';
 import { scaled } from './support/eventually.ts';
 import { temporaryFolder } from './support/folder.ts';
@@ -39,6 +39,12 @@ function preferTmpfs(): void {
   if (Math.min(bavail * bsize, totalmem() / 2) >= MIN_TMPFS_BYTES) process.env.TMPDIR ??= TMPFS;
 }
 
+/** Sets the variables that make servers start faster. An empty TEST_FEW_ZONES gives them all time zones. */
+function makeServersCheap(): void {
+  preferTmpfs();
+  process.env.TEST_FEW_ZONES ??= 'yes';
+}
+
 /** Builds the bundles that a suite runs. Only those suites load the bundler. */
 async function useBundles(suite: string, folder: string): Promise<void> {
   if (suite !== 'mysqld' && suite !== 'integration') return;
@@ -47,11 +53,28 @@ async function useBundles(suite: string, folder: string): Promise<void> {
   if (suite === 'mysqld') await useProgramBundles(join(folder, 'bundles'));
 }
 
+/** Returns the files that an option's comma-separated names select, or undefined without the option. */
+const filesCalled = (option: string, names: string | undefined, all: readonly string[]) =>
+  names?.split(',').flatMap((name) => {
+    const files = all.filter((file) => file.endsWith(`/${name}.test.ts`));
+    if (files.length === 0) throw new Misused(`${option}: this suite has no file ${name}.test.ts`);
+    return files;
+  });
+
+/** Returns the variables of each file, which move these files one series of MySQL ahead of the others. */
+function onNextServer(files: readonly string[]): (file: string) => NodeJS.ProcessEnv {
+  const { MYSQLD_DIR, MYSQLD_NEXT_DIR } = process.env;
+  if (files.length > 0 && !MYSQLD_NEXT_DIR) throw new Misused('--on-next needs MYSQLD_NEXT_DIR');
+  const next = { MYSQLD_DIR: MYSQLD_NEXT_DIR, MYSQLD_BEFORE_DIR: MYSQLD_DIR };
+  return (file) => (files.includes(file) ? next : {});
+}
+
 const helpOf = (suite: string): string => `npm run test:${suite} -- [options]
 
 Runs ${SUITES[suite]?.join(' and ')}${suite === 'unit' ? ', except the files of test:simulation' : ''}. Fails when a tool that a test needs is missing.
 
   --only NAME,...    only files called NAME.test.ts
+  --on-next NAME,... run these files on the server in MYSQLD_NEXT_DIR, with MYSQLD_DIR as the one before it
   --name PATTERN     only tests whose name matches
   --concurrency N    processes at once (${concurrencyOf(suite)})
   --verbose          print each test with its time
@@ -63,6 +86,7 @@ SHARD=2/3 runs the second of every three files.`;
 const OPTIONS = {
   suite: { type: 'string', default: 'unit' },
   only: { type: 'string' },
+  'on-next': { type: 'string' },
   name: { type: 'string' },
   concurrency: { type: 'string' },
   verbose: { type: 'boolean', default: false },
@@ -72,6 +96,7 @@ const OPTIONS = {
 async function main({
   suite,
   only,
+  'on-next': onNext,
   name,
   concurrency,
   verbose,
@@ -81,15 +106,12 @@ async function main({
     throw new Misused(`--suite is one of ${Object.keys(SUITES).join(', ')}, not ${suite}`);
   const isOnFakes = ON_FAKES.includes(suite);
   const all = isOnFakes && only !== undefined ? ON_FAKES.flatMap(filesOf) : filesOf(suite);
-  const chosen = only?.split(',').flatMap((one) => {
-    const files = all.filter((file) => file.endsWith(`/${one}.test.ts`));
-    if (files.length === 0) throw new Misused(`--only: this suite has no file ${one}.test.ts`);
-    return files;
-  });
+  const chosen = filesCalled('--only', only, all);
+  const variablesOf = onNextServer(filesCalled('--on-next', onNext, all) ?? []);
   const [shard = 1, shards = 1] = process.env.SHARD?.split('/').map(Number) ?? [];
   const share = (chosen ?? all).filter((_, index) => index % shards === shard - 1);
   const files = isOnFakes ? share : longestFirst(share);
-  if (suite === 'mysqld') preferTmpfs();
+  if (suite === 'mysqld') makeServersCheap();
   // In this folder, test/mysqld/support/template.ts shares data directories among the test processes.
   using templates = temporaryFolder();
   process.env.TEST_TEMPLATES = templates.path;
@@ -99,9 +121,11 @@ async function main({
     await runFiles({
       files: isOnFakes && name === undefined ? together(files) : files,
       concurrency: wholeNumber('concurrency', concurrency ?? `${concurrencyOf(suite)}`),
+      isShort: (file) => suite === 'mysqld' && concurrency === undefined && isShort(file),
       pattern: name,
       timeout: scaled(900_000),
       isVerbose: verbose,
+      variablesOf,
       onFileEnd: (file, milliseconds) => {
         durations[file] = Math.ceil(milliseconds / 1_000);
       },

@@ -7,8 +7,9 @@ import { globSync, readFileSync } from 'node:fs';
 import { basename, join, matchesGlob } from 'node:path';
 import { test } from 'node:test';
 import { clusterFilesOf, shortNamesIn } from '../e2e/files.ts';
-import { gate, ON_9_7, UNTIMED } from '../gate.ts';
+import { gate, inOneQueue, ON_9_7, UNTIMED } from '../gate.ts';
 import { EXCLUDED_FAULTS, EXCLUDED_FILES } from '../gate-exclusions.ts';
+import { durationsIn } from '../gate-times.ts';
 import { nameOf, type Step } from '../steps.ts';
 import { filesOf } from '../suites.ts';
 import { ROOT } from '../support/run-files.ts';
@@ -107,6 +108,37 @@ test('CI runs the real-server tests on MySQL 8.4 and 9.7, each with the previous
     ],
   );
   assert.doesNotMatch(STEPS.map(nameOf).join(), /mysql:8\.0/);
+});
+
+test('the real-server tests share one queue, in which each file keeps its MySQL version', () => {
+  const isOnServers = ({ script }: Step) => script === 'test:mysqld';
+  const [joined = assert.fail(), ...others] = inOneQueue(STEPS).filter(isOnServers);
+  assert.deepEqual(others, []);
+  assert.deepEqual(filesIn(joined), STEPS.filter(isOnServers).flatMap(filesIn));
+  const onNext = filesIn({ ...joined, args: [`${joined.args?.[1]?.replace('--on-next', '--only')}`] });
+  assert.deepEqual(onNext.toSorted(), ON_9_7.toSorted());
+  assert.deepEqual(joined.env, {
+    MYSQLD_BEFORE_DIR: '/8.0.33',
+    MYSQLD_DIR: '/8.4.2',
+    MYSQLD_NEXT_DIR: '/9.7.4',
+  });
+});
+
+test('a missing MySQL version does not keep the tests on the other one from running', () => {
+  const steps = gateWith('8.0.33', '8.4.2');
+  assert.deepEqual(inOneQueue(steps), steps);
+});
+
+test('the recorded time of a file is that of its first run, and failed files and unit tests get none', () => {
+  const passed = { kind: 'file', outcome: 'passed' } as const;
+  const durations = durationsIn([
+    { ...passed, name: 'test/repo/gate.test.ts', seconds: 1 },
+    { ...passed, name: 'test/integration/crd.test.ts', seconds: 2 },
+    { ...passed, name: 'test/integration/help.test.ts', seconds: 3, outcome: 'failed' },
+    { ...passed, name: 'test/e2e/faults/token.test.ts', seconds: 4 },
+    { ...passed, name: 'test/integration/crd.test.ts', seconds: 5 },
+  ]);
+  assert.deepEqual(durations, { 'test/integration/crd.test.ts': 2, 'test/e2e/faults/token.test.ts': 4 });
 });
 
 test('when MySQL 8.0 is not installed, the CI gate reports it as missing instead of running the 8.0-to-8.4 migration tests from 8.4', () => {

@@ -5,7 +5,9 @@ import type { TestEvent } from 'node:test/reporters';
 import { inspect } from 'node:util';
 import { truncateText } from '../../src/util/truncate-text.ts';
 import { takeCheckpoint } from './checkpoint.ts';
+import { idleCoresDuring } from './idle-cores.ts';
 import { MISSING } from './requires.ts';
+import { logTime } from './time-log.ts';
 
 export const ROOT = join(import.meta.dirname, '../..');
 const TOGETHER = join(import.meta.dirname, 'together.ts');
@@ -13,18 +15,25 @@ const TOGETHER = join(import.meta.dirname, 'together.ts');
 /** How much of each error the final summary repeats, because a CI may show only the end of a long log. */
 const ERROR_CHARACTERS = 600;
 
+/** A short file is started beyond the usual number if this many cores were idle for this long. */
+const GAP = { cores: 0.5, milliseconds: 3_000 };
+
 /** The test files of one process. Files in a list share it, so their modules are loaded only once. */
 type Files = string | readonly string[];
 
 export interface Run {
   readonly files: readonly Files[];
   readonly concurrency: number;
+  /** Accepts the files at the end of the list that may run in one more process while the cores are idle. */
+  readonly isShort?: (file: string) => boolean;
   /** Runs only the tests whose name matches. It does not work for files that share a process. */
   readonly pattern?: string | undefined;
   /** The timeout of each test, in milliseconds. */
   readonly timeout?: number;
   /** Prints a line for each test, besides that for each file. */
   readonly isVerbose?: boolean;
+  /** Returns the variables in which a file's environment differs from that of this process. */
+  readonly variablesOf?: (file: string) => NodeJS.ProcessEnv;
   readonly onFileEnd?: (file: string, milliseconds: number) => void;
 }
 
@@ -52,8 +61,8 @@ export async function runFiles(options: Run): Promise<Tally> {
   const checkpoint = takeCheckpoint();
   const waiting = options.files.filter((files) => !checkpoint.passed.has(`${files}`));
   const total = { ...emptyTally(), resumed: options.files.length - waiting.length };
-  async function work(): Promise<void> {
-    for (let next = waiting.shift(); next && !interrupted.signal.aborted; next = waiting.shift()) {
+  async function work(queue: Iterable<Files> | AsyncIterable<Files>): Promise<void> {
+    for await (const next of queue) {
       const { passed, skipped, failed, missing } = await runProcess(next, options, interrupted.signal);
       if (passed > 0 && failed.length + missing.size === 0 && !interrupted.signal.aborted)
         checkpoint.add(`${next}`);
@@ -63,21 +72,39 @@ export async function runFiles(options: Run): Promise<Tally> {
       total.missing = total.missing.union(missing);
     }
   }
-  await Promise.all(Array.from({ length: options.concurrency }, work));
+  const queues = Array.from({ length: options.concurrency }, () => fromFront(waiting, interrupted.signal));
+  await Promise.all([...queues, intoGaps(waiting, options, interrupted.signal)].map(work));
   process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
   if (interrupted.signal.aborted) total.failed.push('the run was interrupted');
   return total;
 }
 
+function* fromFront(waiting: Files[], signal: AbortSignal): Iterable<Files> {
+  while (waiting.length > 0 && !signal.aborted) yield* waiting.splice(0, 1);
+}
+
+/**
+ * Takes a short file from the end of the list whenever the running ones leave cores idle, as when all wait
+ * for elections. One more process all the time would slow down tests that have deadlines.
+ */
+async function* intoGaps(waiting: Files[], { isShort }: Run, signal: AbortSignal): AsyncIterable<Files> {
+  const hasShort = () => waiting.length > 0 && !signal.aborted && isShort?.(`${waiting.at(-1)}`);
+  while (hasShort())
+    if ((await idleCoresDuring(GAP.milliseconds)) >= GAP.cores && hasShort()) yield* waiting.splice(-1);
+}
+
 async function runProcess(
   files: Files,
-  { pattern, timeout, isVerbose = false, onFileEnd }: Run,
+  { pattern, timeout, isVerbose = false, variablesOf, onFileEnd }: Run,
   signal: AbortSignal,
 ): Promise<Tally> {
   const tally = emptyTally();
+  // TEST_TIMES is left out, so that a test runner that is started by a test logs nothing.
+  const { TEST_TIMES, ...env } = { ...process.env, ...(typeof files === 'string' && variablesOf?.(files)) };
   const events = run({
     ...(typeof files === 'string' ? { files: [files] } : { files: [TOGETHER], argv: files }),
     cwd: ROOT,
+    env,
     signal,
     ...(timeout && { timeout }),
     ...(pattern && { testNamePatterns: pattern }),
@@ -89,6 +116,12 @@ async function runProcess(
     if (!end) continue;
     unfinished.delete(end.file);
     onFileEnd?.(end.file, end.milliseconds);
+    logTime(TEST_TIMES, {
+      kind: 'file',
+      name: end.file,
+      outcome: end.hasPassed ? 'passed' : 'failed',
+      seconds: Math.ceil(end.milliseconds / 1_000),
+    });
     console.log(`${end.hasPassed ? '✔' : '✖'} ${seconds(end.milliseconds)}  ${end.file}`);
   }
   // If a test exits its process, the files that were still to run in it count as failed.
