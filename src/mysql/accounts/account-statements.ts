@@ -1,10 +1,16 @@
-/** Builds and runs the SQL for the steps of an account's difference. Messages print the same statements. */
+/**
+ * Builds and runs the SQL statements that change an existing account. Status messages quote the same
+ * statements, so that an administrator can run them.
+ */
 import type { Grant } from '../members-interface.ts';
 import type { Sql } from '../sql/queryable.ts';
 import { quoteName, quoteText } from '../sql/quote.ts';
 import { partsOf } from './privileges.ts';
 
-/** A change of an existing account. The level of a grant is spelled as in the grant tables. */
+/**
+ * One change of an existing account. The level of a grant is written as in the grant tables, with any
+ * escapes.
+ */
 export type AccountStep =
   | { readonly do: 'setLimit'; readonly connections: number }
   | { readonly do: 'grant' | 'revoke'; readonly grant: Grant }

@@ -11,6 +11,9 @@ import type { Grant, SetUsersResult, WantedUsers } from '../members-interface.ts
 import type { MemberSession } from '../sql/member-session.ts';
 import { jsonIn } from '../sql/queryable.ts';
 
+/**
+ * Splits the request's digest into its two stored parts: that of the entries, and that of the drop requests.
+ */
 export function storedDigests(wanted: WantedUsers): { digest: string; dropsDigest: string | null } {
   const [digest = '', dropsDigest = null] = wanted.digest.split(' ');
   return { digest, dropsDigest };
@@ -40,12 +43,15 @@ export async function readAppliedOptions({ server }: MemberSession): Promise<Map
   return new Map(jsonIn<[string, string][]>(stored));
 }
 
-/** What was last applied to the account of one user of spec.users. */
+/** What the operator last applied to the account of one user of spec.users. */
 export interface AppliedUser {
   readonly name: string;
-  /** The keyed digest of the password that was set. Undefined if the server has refused each one so far. */
+  /**
+   * A keyed digest of the password that the operator set. It is undefined if the server has refused every
+   * password for this user so far.
+   */
   readonly password?: string | undefined;
-  /** A digest of the declared grants. Undefined until an update of the account has finished. */
+  /** A digest of the declared grants. It is undefined until the first update of the account has finished. */
   readonly grants?: string | undefined;
   readonly limit?: number | undefined;
   /** The declared privileges that are not granted yet, because of a missing table, a lock or a refusal. */
@@ -53,16 +59,28 @@ export interface AppliedUser {
 }
 
 /**
- * The record from which the operator tells an edit of the spec from an administrator's SQL. It is kept in the
- * attribute of the operator's account, because a user could forge its own attribute to get access back.
+ * The record of what the operator last applied to each user. A difference between the spec and this record is
+ * an edit, which the operator applies. Any other difference was made by SQL, and is only reported.
+ *
+ * The record is kept in the attribute of the operator's account, because a user could forge its own attribute
+ * to get access back.
  */
 export interface AppliedAccounts {
-  /** The digest of the users at the time of writing. The record is outdated if the stored one differs. */
+  /**
+   * The digest of spec.users and spec.databases for which this record was written. If the digest under the
+   * attribute's key `users` differs, an older release has applied another spec since, and the record is
+   * outdated.
+   */
   readonly digest: string;
-  /** The uid of the Mysql, and the `keyId` of the key with which the passwords' digests were made. */
+  /** The uid of the Mysql that wrote the record. */
   readonly mysql?: string | undefined;
+  /** Identifies the key with which the digests of the passwords were made (`WantedUsers.keyId`). */
   readonly keyId?: string | undefined;
-  /** The checksum of the accounts before the last `setUsers`. Another attempt needs a different one. */
+  /**
+   * The checksum that the accounts had when `setUsers` last began to change them. The operator retries a
+   * failed repair only after the checksum has changed, so that it does not repeat a refused statement
+   * forever.
+   */
   readonly tried: string;
   readonly users: readonly AppliedUser[];
 }

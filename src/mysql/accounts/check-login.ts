@@ -8,7 +8,10 @@ import { quoteName } from '../sql/quote.ts';
 
 /** MySQL's error number for a wrong user name or password (ER_ACCESS_DENIED_ERROR). */
 const DENIED = 1045;
-/** ER_ACCOUNT_HAS_BEEN_LOCKED. The server checks the lock after the password, so the password was right. */
+/**
+ * MySQL's error number for a locked account (ER_ACCOUNT_HAS_BEEN_LOCKED). The server checks the lock after
+ * the password, so this error proves that the password was right.
+ */
 const LOCKED = 3118;
 /**
  * The errors for exceeding max_user_connections and the account's own limit. The server checks these limits

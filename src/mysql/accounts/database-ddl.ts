@@ -1,6 +1,7 @@
 /**
- * Creates, alters and drops databases. Each such statement needs an exclusive lock on its database, even if
- * it changes nothing, and logins queue behind it. So the catalogue is read first, which takes no such lock.
+ * Creates, alters and drops databases. Each such statement needs an exclusive metadata lock on its database,
+ * even if it changes nothing, and logins queue behind it. So each function first checks in
+ * information_schema, which takes no such lock, whether its statement is needed.
  */
 import { holderIn } from '../activity/describe-lock-holders.ts';
 import { readLongHeldLocks } from '../locks/find-locks-blocking-account-changes.ts';
@@ -31,7 +32,9 @@ async function readDatabase({ server }: MemberSession, name: string): Promise<Ro
 export const hasDatabase = async (session: MemberSession, name: string): Promise<boolean> =>
   (await readDatabase(session, name)) !== undefined;
 
-/** Returns the names for which no database exists. Letter case counts as lower_case_table_names says. */
+/**
+ * Returns the names for which no database exists. Letter case is ignored if lower_case_table_names is set.
+ */
 export async function missingDatabases(
   { server }: MemberSession,
   names: readonly string[],

@@ -47,8 +47,9 @@ export async function writeIncarnation(
  * counter (`incarnation`), so it is not valid for a later database of that name. It also hashes the uids of
  * the Mysql and of any MysqlDatabase, because a restore brings back an earlier counter.
  *
- * The prefix keeps YAML from reading the value as a number. The value has no hyphen, or it would be taken for
- * a request id, whose changes do not update the message of the Degraded condition.
+ * The prefix keeps YAML from reading the value as a number. The value must have no hyphen: the reconciler
+ * takes words with hyphens for the request ids in error messages, and does not update the Degraded condition
+ * when only those change.
  */
 export const dropIdOf = (uids: readonly string[], database: string, incarnation: number): string =>
   `db_${hash('sha256', JSON.stringify([uids, database, incarnation])).slice(0, 10)}`;

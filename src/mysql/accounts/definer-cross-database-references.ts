@@ -1,6 +1,7 @@
 /**
- * Finds a definer's stored objects that use a database other than their own. The server searches their text
- * in its data dictionary, so no table is opened or locked, and no text leaves the server.
+ * Finds the triggers, views, routines and events that use a database other than their own, so that their
+ * definer keeps its privileges on that database. The server searches their text in its data dictionary, so no
+ * table is opened or locked, and no text leaves the server.
  */
 import type { Grant } from '../members-interface.ts';
 import { serverError } from '../sql/classify-errors.ts';
@@ -66,8 +67,8 @@ const losesAny = ({ before, after }: GrantChange): boolean =>
   });
 
 /**
- * The fallback if the definitions of stored objects could not be searched: returns the objects as if they
- * referred to each of `databases`, so that no privilege is revoked that they may need.
+ * Returns the objects as if they referred to each of `databases`. This is the fallback if their definitions
+ * could not be searched, so that no privilege is revoked that they may need.
  */
 const presumed = (defined: readonly StoredObjects[], databases: readonly string[]): StoredObjects[] =>
   databases.flatMap((uses) =>
@@ -75,9 +76,9 @@ const presumed = (defined: readonly StoredObjects[], databases: readonly string[
   );
 
 /**
- * Returns a regular expression for the database's name, quoted or not, as the first part of a qualified name.
- * The pattern begins with the name itself, because the server can then skip to it instead of spending
- * regexp_time_limit on the text between.
+ * Returns a regular expression that matches the database's name, quoted or not, as the first part of a
+ * qualified name such as `shop.item`. The expression begins with the name itself, and checks what precedes it
+ * by lookbehind. The server can then jump to each occurrence, and stays within regexp_time_limit.
  */
 function qualifierPattern(database: string): string {
   const name = database.toLowerCase().replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');

@@ -1,4 +1,8 @@
-/** Carries out or refuses the drops that spec.databases requests with `ensure: absent`. */
+/**
+ * Carries out or refuses the drops that spec.databases requests with `ensure: absent`. The first request for
+ * a name drops at once. A later one may have come back with an old manifest, so it needs `confirmDrop`. A
+ * drop counter for each name tells them apart (see database-incarnations.ts).
+ */
 import { databaseIn } from '../../api/drop-requests.ts';
 import { fieldOf } from '../../api/spec-users.ts';
 import type { Grant, SetUsersResult, WantedDatabase, WantedUsers } from '../members-interface.ts';
@@ -14,6 +18,7 @@ export class DatabaseDrops {
   readonly #session: MemberSession;
   readonly #wanted: WantedUsers;
   readonly #guard: TenantNameGuard;
+  /** The databases whose drop was refused because the request may come from an old manifest. */
   readonly #kept = new Set<string>();
   #incarnations: Map<string, number> | undefined;
 
@@ -77,8 +82,9 @@ export class DatabaseDrops {
   }
 
   /**
-   * Finds the drops that `handleRequest` would refuse as possibly old, for `keptAmong`, and changes nothing
-   * on the server. `isFresh` takes the field path of an entry.
+   * Works out which drops `handleRequest` would refuse because they may come from an old manifest, so that
+   * `keptAmong` can be called without any change on the server. `isFresh` tells, for the field path of an
+   * entry, whether its request has not been handled yet.
    */
   async predictRefusals(isFresh: (field: string) => boolean): Promise<void> {
     for (const database of this.#wanted.databases.filter(({ absent }) => absent)) {
@@ -114,6 +120,7 @@ export class DatabaseDrops {
     }
   }
 
+  /** Tells whether the entry may drop: as the first request for its name, or with the right `confirmDrop`. */
   async #consentOf({ name, confirmDrop }: WantedDatabase, isFresh: boolean) {
     const incarnation = await this.#counterOf(name);
     const isConfirmed = confirmDrop === (await this.#idOf(name));
@@ -121,8 +128,9 @@ export class DatabaseDrops {
   }
 
   /**
-   * Returns the drop counter of a name after its withdrawn requests, each of which counts like a drop. The
-   * stored counter can be lower, because it is not raised for the database of a tenant.
+   * Returns the drop counter of a name, including its withdrawn requests: those that left the spec before
+   * they were carried out. Each counts like a drop, so that it drops nothing if a rollback brings it back.
+   * The stored counter can be lower, because it is not raised for the database of a tenant.
    */
   async #counterOf(name: string): Promise<number> {
     const stored = await this.#incarnationOf(name);

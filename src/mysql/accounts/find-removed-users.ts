@@ -13,7 +13,7 @@ import { ownerKey, ownersByKey, readOwners } from './tenant-owners-table.ts';
 
 export interface RemovedUser {
   readonly name: string;
-  /** True if the operator has yet to lock or drop the account. */
+  /** True if the account still accepts logins, because the operator has not locked or dropped it yet. */
   readonly canLogIn: boolean;
 }
 

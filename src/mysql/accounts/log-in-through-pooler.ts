@@ -61,8 +61,9 @@ export async function logInThrough(
 const pendingLogins = new Set<string>();
 
 /**
- * Logs in over TLS, so that the pooler pod learns the password. Does nothing if the same user's login to that
- * pod is already in progress. Never rejects.
+ * Logs in to a pooler pod over TLS as a user, so that the pod learns the password and can check that user's
+ * later logins. It does nothing if the same user's login to that pod is already in progress, and it never
+ * rejects.
  */
 export async function sendPassword(place: PoolerAddress, login: UserCredentials): Promise<void> {
   const key = `${place.host} ${place.port} ${login.user}`;

@@ -29,9 +29,10 @@ export type TenantNameGuard = (
 ) => Promise<string | undefined>;
 
 /**
- * Returns a guard that refuses changes to the databases and users of tenants (MysqlDatabases). It first drops
- * any leftover tenant account whose name spec.users now lists: one that came with a follower's initial copy,
- * and that the source has dropped since.
+ * Returns a guard that refuses changes to the databases and users of tenants (MysqlDatabases).
+ *
+ * It first drops each leftover account of a tenant whose name spec.users now lists. A follower has such an
+ * account if it copied the account from its source, and the source has dropped it since.
  */
 export async function guardOfTenants(
   session: MemberSession,

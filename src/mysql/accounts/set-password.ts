@@ -35,8 +35,9 @@ export async function setPassword(
   if (matches(password, primary) ?? (await admits())) return false;
   const alter = (clause: string) => server.query(`ALTER USER ${quoteText(user)}@'%' ${clause}`);
   const identified = `IDENTIFIED BY ${quoteText(password)}`;
-  // If the connection Secret has not followed the last rotation, it holds the retained password. A change
-  // without RETAIN leaves that one valid, so that no number of rotations locks the applications out.
+  // The connection Secret may still hold the password from before the last rotation, which is now the
+  // account's secondary password. RETAIN CURRENT PASSWORD would replace that one, so the clause is then left
+  // out, and the applications that use the Secret keep their access.
   const mustKeepRetained =
     published !== undefined && published !== password && matches(published, retained) === true;
   if (!retainsOld) await alter('DISCARD OLD PASSWORD');

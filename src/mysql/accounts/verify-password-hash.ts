@@ -16,7 +16,10 @@ const SHA256 = /^\$5\$(.{20})\$(.{43})$/s;
 
 /** The number of remembered results, which is enough for the users and tenants of several Mysqls. */
 const MAX_CACHED = 10_000;
-/** The results by a digest of the password and the stored hash, so that no password stays in memory. */
+/**
+ * The remembered results. Each key is a digest of the password and the stored hash, so that the cache keeps
+ * no password in memory.
+ */
 const cached = new Map<string, boolean>();
 
 /**
@@ -46,7 +49,10 @@ export function matchesHash(password: string, plugin: string, stored: Buffer): b
 
 const sha256 = (parts: readonly Buffer[]): Buffer => hash('sha256', Buffer.concat(parts), 'buffer');
 
-/** Unix crypt with SHA-256. Libraries cut the salt to 16 bytes as its specification says; MySQL's has 20. */
+/**
+ * Computes Unix crypt with SHA-256. No library can be used, because they cut the salt to 16 bytes as the
+ * specification says, and MySQL's salt has 20.
+ */
 function shaCrypt(password: Buffer, salt: Buffer, rounds: number): Buffer {
   const alternate = sha256([password, salt, password]);
   const byBits = [...password.length.toString(2)]
