@@ -1353,7 +1353,7 @@ spec:
                           user: { type: string, description: The name of the user. }
                           cause:
                             type: string
-                            enum: [Dropped, Locked, PasswordChanged, PasswordExpired, PasswordExpiring, Authentication, Shadowed, Revoked, LimitChanged, RepairWaits, TableMissing]
+                            enum: [Dropped, Locked, PasswordChanged, PasswordExpired, PasswordExpiring, Authentication, Shadowed, OtherHost, Revoked, LimitChanged, RepairWaits, TableMissing]
                             description: The kind of the difference.
                           message: { type: string, description: The difference and how to restore access. }
                     omitted: { type: integer, description: The number of further findings. }
@@ -1364,6 +1364,7 @@ spec:
                       properties:
                         user: { type: string, description: The name of the user. }
                         time: { type: string, format: date-time, description: When the password expires. }
+                        warningTime: { type: string, format: date-time, description: When the status begins to warn that it expires. }
                 drops:
                   type: object
                   description: >-

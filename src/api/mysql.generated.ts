@@ -1702,7 +1702,7 @@ user: string
 /**
  * The kind of the difference.
  */
-cause: ("Dropped" | "Locked" | "PasswordChanged" | "PasswordExpired" | "PasswordExpiring" | "Authentication" | "Shadowed" | "Revoked" | "LimitChanged" | "RepairWaits" | "TableMissing")
+cause: ("Dropped" | "Locked" | "PasswordChanged" | "PasswordExpired" | "PasswordExpiring" | "Authentication" | "Shadowed" | "OtherHost" | "Revoked" | "LimitChanged" | "RepairWaits" | "TableMissing")
 /**
  * The difference and how to restore access.
  */
@@ -1724,6 +1724,10 @@ user: string
  * When the password expires.
  */
 time: string
+/**
+ * When the status begins to warn that it expires.
+ */
+warningTime?: string
 }
 }
 /**

@@ -77,6 +77,34 @@ test('a grant in spec.users on a table that does not exist yet is named in the R
   assert.equal(condition(stage, 'Degraded'), 'False AsExpected: ');
 });
 
+test('an account for another host is named in the Ready condition, and does not make the Mysql Degraded', async (t) => {
+  await using stage = await aConvergedStage(SPEC);
+  withAccounts(t, stage).review = { findings: [finding('OtherHost')] };
+  await stage.converged();
+  assert.match(condition(stage, 'Ready'), /^True Healthy: .*OtherHost/);
+  assert.equal(condition(stage, 'Degraded'), 'False AsExpected: ');
+});
+
+test("a former user's copy of a revoked privilege is named while the Mysql is read-only, and is then revoked, although the spec has no users", async (t) => {
+  await using stage = await aConvergedStage(SPEC);
+  const accounts = withAccounts(t, stage);
+  stage.apply({ users: [] });
+  await stage.converged();
+  stage.apply({ users: [], readOnly: true });
+  await stage.converged();
+  accounts.review = { findings: [finding('RepairWaits')], isRepairDue: true };
+  await stage.converged();
+  assert.equal(condition(stage, 'Degraded'), 'True AccountDrift: spec.users[app]: RepairWaits.');
+  accounts.commands.mockImplementation(async () => {
+    accounts.review = {};
+  });
+  stage.apply({ users: [] });
+  await stage.converged();
+  assert.deepEqual(accounts.review, {});
+  assert.equal(condition(stage, 'Degraded'), 'False AsExpected: ');
+  assert.deepEqual([stage.live('Mysql').status.accounts, (await stage.reconcile()).writes], [undefined, 0]);
+});
+
 test('a drifted account makes a read-only Mysql Degraded, and is repaired once the Mysql is writable, which clears Degraded', async (t) => {
   await using stage = await aConvergedStage(SPEC);
   stage.apply({ ...SPEC, readOnly: true });
@@ -111,14 +139,15 @@ test('when the check of the accounts against spec.users fails, the Ready conditi
 
 test('a hibernated Mysql is not Degraded by account drift, but still warns of a password that expires soon', async (t) => {
   await using stage = await aConvergedStage({ users: [{ name: 'app' }, { name: 'aging' }] });
-  const time = new Date(stage.ports.clock().getTime() + 15 * 86_400_000).toISOString();
-  withAccounts(t, stage).review = { findings: [finding('Locked')], nextExpiry: { user: 'aging', time } };
+  const inDays = (days: number) => new Date(stage.ports.clock().getTime() + days * 86_400_000).toISOString();
+  const nextExpiry = { user: 'aging', time: inDays(8), warningTime: inDays(6) };
+  withAccounts(t, stage).review = { findings: [finding('Locked')], nextExpiry };
   await stage.converged();
   stage.apply({ users: [{ name: 'app' }, { name: 'aging' }], size: 0 });
   await stage.converged();
   assert.equal(condition(stage, 'Degraded'), 'False AsExpected: ');
   assert.doesNotMatch(condition(stage, 'Ready'), /aging/);
-  t.mock.method(stage.ports, 'clock', () => new Date(Date.parse(time) - 13 * 86_400_000));
+  t.mock.method(stage.ports, 'clock', () => new Date(Date.parse(nextExpiry.warningTime) + 1));
   await stage.reconcile();
   assert.match(condition(stage, 'Ready'), /Locked\. spec\.users\[aging\]: its password expires on/);
 });

@@ -171,7 +171,10 @@ export interface SuccessfulReport {
    * version is too old.
    */
   readonly users: SetUsersResult | undefined;
-  /** A checksum of the accounts of `ReportOptions.declaredUsers`. Only the primary reports it. */
+  /**
+   * A checksum of the accounts of `ReportOptions.declaredUsers`, and of former users that still have copied
+   * privileges. Only the primary reports it, and only if there is such a user.
+   */
   readonly accountsChecksum?: string;
   /** True if the member's data has ever included a tenant. */
   readonly hasTenants?: true;
@@ -401,6 +404,7 @@ export interface AccountFinding {
     | 'PasswordExpiring'
     | 'Authentication'
     | 'Shadowed'
+    | 'OtherHost'
     | 'Revoked'
     | 'LimitChanged'
     | 'RepairWaits'
@@ -416,8 +420,8 @@ export interface AccountsReview {
   readonly isRepairDue: boolean;
   /** False if time ran out before all passwords were checked. */
   readonly isComplete: boolean;
-  /** The password that expires first, with the time in RFC 3339. */
-  readonly nextExpiry?: { readonly user: string; readonly time: string };
+  /** The password that expires first, with the times of its expiry and of the first warning, in RFC 3339. */
+  readonly nextExpiry?: { readonly user: string; readonly time: string; readonly warningTime: string };
 }
 
 export interface AccountName {

@@ -3,7 +3,7 @@ import type { MysqlStatus } from '../../api/mysql.ts';
 import { fieldOf, presentUsers } from '../../api/spec-users.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import { expiryFinding } from '../../mysql/accounts/account-findings.ts';
-import { EXPIRY_WARNING_DAYS } from '../../mysql/accounts/read-live-accounts.ts';
+import { MAX_EXPIRY_WARNING_DAYS } from '../../mysql/accounts/grant-table-expressions.ts';
 import type { AccountFinding } from '../../mysql/members-interface.ts';
 import type { Observed, ReviewedAccounts } from '../observe/observed.ts';
 import { sentence } from './format-sentence.ts';
@@ -34,11 +34,16 @@ const MAX_MESSAGE_CHARS = 1_500;
 const DAY_MS = 86_400_000;
 
 /**
- * Orders the findings by urgency. A grant that waits for its table does not make the Mysql Degraded, because
- * a deployment tool would then hold back the application that creates the table.
+ * True if the finding is only a note in the message of Ready, and does not make the Mysql Degraded. An
+ * account for another host may affect no client at all. A grant may wait for a table that the application
+ * creates, and a deployment tool would hold that application back while the Mysql is Degraded.
  */
-const rankOf = ({ cause }: AccountFinding): number =>
-  cause === 'TableMissing' ? 2 : Number(cause === 'PasswordExpiring');
+export const isNote = ({ cause }: AccountFinding): boolean =>
+  cause === 'TableMissing' || cause === 'OtherHost';
+
+/** Orders the findings by urgency: lost access first, then expiring passwords, then notes. */
+const rankOf = (finding: AccountFinding): number =>
+  isNote(finding) ? 2 : Number(finding.cause === 'PasswordExpiring');
 
 export function accountDriftOf(
   observed: Observed,
@@ -53,8 +58,10 @@ export function accountDriftOf(
   const isRepairDue = takesChanges && review?.isRepairDue === true;
   const status = accountsStatusOf(observed, review, isRepairDue);
   const { findings = [], omitted = 0, nextExpiry } = status ?? {};
-  const shown = [...findings, ...expiringUnseen(nextExpiry, findings, at)];
-  const urgent = shown.filter((finding) => rankOf(finding) < 2);
+  // A primary's checksum changes when a warning begins, so the comparison then reports the password itself.
+  const isWatched = primary !== undefined && !failure;
+  const shown = [...findings, ...(isWatched ? [] : expiringUnseen(nextExpiry, findings, at))];
+  const urgent = shown.filter((finding) => !isNote(finding));
   const [first] = urgent;
   return {
     status,
@@ -84,11 +91,12 @@ function accountsStatusOf(
 ): MysqlStatus['accounts'] {
   const names = new Set(presentUsers(mysql).map(({ name }) => name));
   const last = mysql.status?.accounts;
-  if (names.size === 0 || !(accounts ?? last)) return undefined;
+  if ((names.size === 0 && !review?.findings.length) || !(accounts ?? last)) return undefined;
   const fresh = review?.isComplete ? review : undefined;
   const { findings: found = [], nextExpiry } = fresh ?? last ?? {};
+  // A repair can also wait for a user that has left the spec, if it has a copy of a revoked privilege.
   const all = found
-    .filter(({ user, cause }) => names.has(user) && !(isRepairing && cause === 'RepairWaits'))
+    .filter(({ user, cause }) => (cause === 'RepairWaits' ? !isRepairing : names.has(user)))
     .sort((a, b) => rankOf(a) - rankOf(b));
   const findings = all.slice(0, MAX_FINDINGS);
   const omitted = fresh ? all.length - findings.length : last?.omitted;
@@ -101,14 +109,21 @@ function accountsStatusOf(
   };
 }
 
-/** Returns a finding for a password whose end has come near since the last comparison, as during sleep. */
+/**
+ * Returns a finding for a password whose warning has begun since the last comparison, as during sleep.
+ *
+ * Legacy (data of 4e1b551): Statuses of that release have no `warningTime`, so they get the longest warning.
+ */
 function expiringUnseen(
-  next: { readonly user: string; readonly time: string } | undefined,
+  next: NonNullable<MysqlStatus['accounts']>['nextExpiry'],
   findings: readonly AccountFinding[],
   now: Date,
 ): AccountFinding[] {
-  if (!next || millisOf(next.time) - now.getTime() > EXPIRY_WARNING_DAYS * DAY_MS) return [];
-  return findings.some(({ user }) => user === next.user) ? [] : [expiryFinding(next.user, next.time)];
+  if (!next) return [];
+  const { user, time, warningTime } = next;
+  const from = warningTime ? millisOf(warningTime) : millisOf(time) - MAX_EXPIRY_WARNING_DAYS * DAY_MS;
+  const isNamed = findings.some((finding) => finding.user === user && !isNote(finding));
+  return now.getTime() < from || isNamed ? [] : [expiryFinding(user, time)];
 }
 
 function describe(findings: readonly AccountFinding[], omitted: number): string {

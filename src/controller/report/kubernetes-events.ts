@@ -8,6 +8,7 @@ import { TRAITS } from '../../api/state-traits.ts';
 import type { EventToRecord } from '../../kubernetes/client-interface.ts';
 import type { AccountFinding } from '../../mysql/members-interface.ts';
 import type { Decision } from '../decide/decision.ts';
+import { isNote } from '../facts/account-drift.ts';
 import type { Facts } from '../facts/facts.ts';
 import { hasBlockedPrimary } from '../facts/outage-duration.ts';
 import { backupEvents, restoreEvents } from '../features/backup/report.ts';
@@ -98,7 +99,7 @@ function warningEvents(facts: Facts, status: MysqlStatus): EventToRecord[] {
   const { degraded: drift } = facts.drift;
   const known = mysql.status?.accounts?.findings ?? [];
   const isNew = (finding: AccountFinding) =>
-    finding.cause !== 'TableMissing' && !known.some((one) => isDeepStrictEqual(one, finding));
+    !isNote(finding) && !known.some((one) => isDeepStrictEqual(one, finding));
   if (drift && status.accounts?.findings?.some(isNew)) {
     all.push({
       regarding: mysql,

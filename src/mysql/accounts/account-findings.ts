@@ -1,21 +1,19 @@
 /**
- * Describes how an account differs from its declaration in ways that the operator leaves alone. Each message
- * names the cause and the way to restore access.
+ * Words the findings: the differences between an account and its declaration that the operator reports and
+ * does not undo. A message names the cause and, if access is lost, the way to restore it.
  */
 import type { AccountFinding, Grant } from '../members-interface.ts';
 import { type AccountStep, accountOf, statementFor } from './account-statements.ts';
-import { includedIn } from './privileges.ts';
 import type { AccountState } from './read-live-accounts.ts';
 
 interface Compared {
   readonly wanted: {
     readonly name: string;
-    readonly grants: readonly Grant[];
     readonly maxConnections?: number | undefined;
   };
   readonly due: { readonly limit?: boolean; readonly unlock?: boolean };
   readonly live: AccountState;
-  /** The privileges that an administrator has revoked, with their levels spelled for SQL. */
+  /** The revoked privileges that the account cannot use, with their levels as the grant tables spell them. */
   readonly lost: readonly Grant[];
   /** The privileges that cannot be granted before their table exists. */
   readonly waiting: readonly Grant[];
@@ -47,7 +45,7 @@ export const expiryFinding = (user: string, time: string): AccountFinding => ({
   message: `its password expires on ${time.slice(0, 10)}. To keep access, ${ROTATE}.`,
 });
 
-/** Describes steps that the operator will run, but cannot while the server takes no changes of accounts. */
+/** Describes statements that the operator has to run, for as long as a read-only state or a lock stops it. */
 export const unappliedFinding = (user: string, steps: readonly AccountStep[]): AccountFinding => ({
   user,
   cause: 'RepairWaits',
@@ -89,15 +87,15 @@ const CHECKS: readonly Check[] = [
   ({ live: { shadows } }) =>
     shadows.length > 0 && [
       'Shadowed',
-      `its account is shadowed by ${shadows.join(', ')}, which MySQL prefers for clients from that host. ${restoreWith([`DROP USER ${shadows.join(', ')}`])}.`,
+      `its account is shadowed by ${shadows.join(', ')}, which MySQL prefers for clients from the operator's network. The declared password and privileges do not apply to them until you run "DROP USER ${shadows.join(', ')}".`,
     ],
-  ({ wanted, live, lost }) => {
-    const isDeclared = includedIn(wanted.grants);
-    const restricted = live.restrictions.flatMap(({ Database, Privileges }) => {
-      const privileges = Privileges.filter((privilege) => isDeclared('*.*', privilege));
-      return privileges.length > 0 ? [{ on: `${Database}.*`, privileges }] : [];
-    });
-    const grants = [...lost, ...restricted].map((grant) => statementFor(wanted.name, { do: 'grant', grant }));
+  ({ live: { otherHosts } }) =>
+    otherHosts.length > 0 && [
+      'OtherHost',
+      `MySQL uses ${otherHosts.join(', ')} instead of its account for clients from there. Other clients are not affected.`,
+    ],
+  ({ wanted, lost }) => {
+    const grants = lost.map((grant) => statementFor(wanted.name, { do: 'grant', grant }));
     return grants.length > 0 && ['Revoked', `privileges were revoked by SQL. ${restoreWith(grants)}.`];
   },
   ({ wanted: { name, maxConnections: connections }, due, live }) =>

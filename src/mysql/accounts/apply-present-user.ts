@@ -10,21 +10,27 @@ import type { TenantNameGuard } from './prevent-takeover-of-tenant-names.ts';
 import { asRefusal, type Refusals } from './refusals.ts';
 import { definedBy, type StoredObjects } from './stored-objects-and-definers.ts';
 
-const TABLE_LOCKED =
+export const TABLE_LOCKED =
   'the change was blocked by a lock, for example by DDL on a table in its grants, and is tried again';
 
-/** What all users of one `setUsers` share. */
+/** The state that one run of `setUsers` shares among all the users that it applies. */
 export interface UsersRun {
   readonly session: MemberSession;
   readonly wanted: WantedUsers;
   readonly admits: PasswordCheck;
-  /** The guard of tenants' names, which also returns the server's refusal as a reason. */
+  /**
+   * Runs a change unless the name belongs to a MysqlDatabase. If the server refuses the change, it returns
+   * the server's message instead of throwing.
+   */
   readonly guarded: TenantNameGuard;
   readonly stored: readonly StoredObjects[];
   readonly refusals: Refusals;
 }
 
-/** Returns what the account has afterwards, for the record of applied users. */
+/**
+ * Applies one user. Returns the user's entry for the record of applied accounts, or undefined if nothing has
+ * ever been applied for it.
+ */
 export async function applyPresentUser(
   { session, wanted, admits, guarded, stored, refusals }: UsersRun,
   account: DeclaredAccount,
@@ -45,10 +51,10 @@ export async function applyPresentUser(
     name,
     ...(hasPassword && { password: wanted.passwordDigests?.[name] }),
   };
-  // An account that an administrator has dropped returns only with a new password.
+  // An account that an administrator has dropped is created again only when its password is rotated.
   if (!live && !due.password) return result;
-  // Trouble with the grants has its own field, because the reconciler withholds the password of a refused
-  // user from its connection Secret.
+  // A refused grant is recorded under its own field. If it were recorded under the user's field, the
+  // reconciler would take the password for refused, and would not write it to the connection Secret.
   const grantsField = `${field}.grants`;
   const { kept, why } = await keepDefinerGrants(session, account, definedBy(name, stored));
   const errors = await applyGrants(session, account, kept, { hasPassword, keyId: wanted.keyId }).then(

@@ -11,7 +11,7 @@ import { type AccountStep, accountOf, runStep } from './account-statements.ts';
 import type { DeclaredAccount } from './declared-accounts.ts';
 import { readCrossDatabaseReferences } from './definer-cross-database-references.ts';
 import { diffAccount, NO_RECORDED_GRANTS } from './diff-account.ts';
-import { spell } from './diff-grants.ts';
+import { spell } from './level-spelling.ts';
 import { filterGrants, grantsWithout, includedIn } from './privileges.ts';
 import { setPassword } from './set-password.ts';
 import {
@@ -26,7 +26,10 @@ export type PasswordCheck = (user: string, password: string) => Promise<boolean>
 
 export const RETRY_ADVICE = 'To ask again, remove the entry, wait for the status to change, and add it again';
 
-/** Locks the account. A lock that it has already is not recorded as ours, so that it is never lifted. */
+/**
+ * Locks the account. If an administrator has locked it already, the lock is not recorded as the operator's,
+ * so that the operator never unlocks it.
+ */
 async function lock(session: MemberSession, { user, live }: DeclaredAccount): Promise<void> {
   const given = { digest: null, ...(!live?.isLocked && { locked: true }) };
   await session.server.query(
@@ -35,9 +38,9 @@ async function lock(session: MemberSession, { user, live }: DeclaredAccount): Pr
 }
 
 /**
- * Locks the account of a user with `ensure: absent`, if the operator has set that account up. Unlike a drop,
- * this is done even for an old request, because restored or standby data may still have an account that was
- * dropped on the original Mysql.
+ * Locks the account of a user with `ensure: absent`, if the operator has set that account up. A drop happens
+ * only when the entry is new, but the lock is set every time, because restored or replicated data may still
+ * have an account that was dropped on the original Mysql.
  */
 export async function lockIfDeclared(session: MemberSession, account: DeclaredAccount): Promise<undefined> {
   if (account.given?.digest !== undefined) await lock(session, account);
@@ -104,7 +107,9 @@ export async function applyPassword(
 const NO_SUCH_TABLE = 1146;
 
 export interface GrantsOutcome {
-  /** The due privileges that are not granted yet. */
+  /**
+   * The privileges that the operator should have granted, but that wait for a table or whose GRANT failed.
+   */
   readonly pending: readonly Grant[];
   /** The server's errors for the statements that failed. The other statements were still run. */
   readonly errors: readonly unknown[];
@@ -130,8 +135,9 @@ export async function applyGrants(
     return { pending: waiting, errors: [] };
 
   const record = (fields: object) => mergeAttribute(session, quoteText(user.name), { given: fields });
-  // Record the grants before granting them, so that they are still known as the operator's after a crash. The
-  // digest stays cleared until the update is complete.
+  // The grants are recorded before they are made, so that they are still known as the operator's after a
+  // crash. The record has no digest until the update is complete, which is how the next run notices an
+  // interruption.
   if (steps.length > 0)
     await record({
       digest: null,
@@ -155,14 +161,16 @@ export async function applyGrants(
     limited: user.maxConnections ? true : null,
     ...(hasPassword && { keyId }),
   });
-  // A table that was dropped a moment ago is awaited like any other missing one.
+  // A table that was dropped during this update causes no error. Its grant waits, as for any missing table.
   return {
     pending,
     errors: failed.map(({ error }) => error).filter((error) => serverError(error) !== NO_SUCH_TABLE),
   };
 }
 
-/** Runs the steps. Returns the grants and revokes that the server has refused. It throws other errors. */
+/**
+ * Runs the steps, and returns the GRANTs and REVOKEs that the server has refused. Any other error is thrown.
+ */
 async function runSteps({ server }: MemberSession, user: string, steps: readonly AccountStep[]) {
   const failed: { readonly step: AccountStep; readonly error: unknown }[] = [];
   for (const step of steps)

@@ -3,16 +3,17 @@ import { OPERATOR_USER } from '../../api/operator-account-names.ts';
 import { fieldOf } from '../../api/spec-users.ts';
 import { Permanent } from '../../errors.ts';
 import type { WantedDatabase, WantedUsers } from '../members-interface.ts';
+import { isLockTimeout } from '../sql/classify-errors.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 import { quoteText } from '../sql/quote.ts';
-import { readAccountsChecksum } from './accounts-checksum.ts';
+import { readDeclaredChecksum } from './accounts-checksum.ts';
 import {
   type AppliedUser,
   readAppliedOptions,
   readAppliedUsers,
   storedDigests,
 } from './applied-users-record.ts';
-import { applyPresentUser } from './apply-present-user.ts';
+import { applyPresentUser, TABLE_LOCKED } from './apply-present-user.ts';
 import {
   dropUser,
   lockIfDeclared,
@@ -23,6 +24,7 @@ import {
 import { alterIfDifferent, charsetClausesOf, createIfMissing } from './database-ddl.ts';
 import { readDeclaredAccounts } from './declared-accounts.ts';
 import { DatabaseDrops } from './drop-ensure-absent-databases.ts';
+import { endCopies, findEndedCopies } from './end-copies-of-former-users.ts';
 import { guardOfTenants, type TenantNameGuard } from './prevent-takeover-of-tenant-names.ts';
 import { asRefusal, Refusals } from './refusals.ts';
 import { definedBy, readStoredObjects } from './stored-objects-and-definers.ts';
@@ -56,8 +58,9 @@ export async function setUsers(
   const record = (users: object, more = {}) =>
     mergeAttribute(session, quoteText(OPERATOR_USER), { users, ...more });
   /**
-   * Runs `handle` for a spec entry with `ensure: absent`, and records any refusal. `isFresh` is true only the
-   * first time that a drop request is handled, because its id is stored afterwards.
+   * Runs `handle` for a spec entry with `ensure: absent`, and records any refusal. Each such entry has a
+   * request id, which is stored on the server once it is handled. `isFresh` is true only before that, so that
+   * an entry drops at most once.
    */
   const drop = async (field: string, handle: (isFresh: boolean) => ReturnType<Work>) => {
     const id = wanted.drops?.[field];
@@ -88,10 +91,11 @@ export async function setUsers(
     await setDatabase(database).catch((error: unknown) =>
       refusals.postpone(fieldOf('databases', database), DATABASE_IN_USE, error),
     );
-  const tried = await readAccountsChecksum(
+  const tried = await readDeclaredChecksum(
     server,
     wanted.users.map(({ name }) => name),
   );
+  await endCopiesOfFormerUsers(session, wanted, refusals);
   const { accounts } = await readDeclaredAccounts(session, wanted);
   const stored = await readStoredObjects(session);
   const run = { session, wanted, admits, guarded, stored, refusals };
@@ -99,8 +103,8 @@ export async function setUsers(
   for (const account of accounts) {
     const { user, given } = account;
     const { name, password } = user;
-    // If a rollback has brought back an old request to drop a database, the request to drop its user is most
-    // likely old too.
+    // A user is not dropped while the drop of one of its databases is refused as possibly outdated. Both
+    // entries have then most likely come back with a rollback of the manifest.
     const kept = wanted.drops?.[fieldOf('users', user)] && drops.keptAmong(given?.grants);
     if (kept) {
       refusals.add(
@@ -136,6 +140,24 @@ export async function setUsers(
       },
     },
   );
+}
+
+/**
+ * Revokes the former users' copies whose originals are gone. A failure for one user stops no other change.
+ */
+async function endCopiesOfFormerUsers(
+  session: MemberSession,
+  wanted: WantedUsers,
+  refusals: Refusals,
+): Promise<void> {
+  for (const ended of await findEndedCopies(session, wanted)) {
+    const field = `${fieldOf('users', ended)}.grants`;
+    await endCopies(session, ended).catch((error: unknown) =>
+      isLockTimeout(error)
+        ? refusals.postpone(field, TABLE_LOCKED, error)
+        : refusals.add(field, asRefusal(error)),
+    );
+  }
 }
 
 type Work = Parameters<TenantNameGuard>[3];

@@ -1,6 +1,7 @@
 /**
- * Reads the accounts of spec.users with the operator's records of them, and works out what is due for each.
- * Only what the spec has changed is due, so access that an administrator has taken away is not given back.
+ * Reads the accounts of spec.users with the operator's records of them, and works out which parts of each
+ * declaration are due, which means that the operator may apply them now. Only what an edit of the spec has
+ * changed is due, so that the operator does not give back access that an administrator has taken away.
  */
 import { hash } from 'node:crypto';
 import type { Grant, WantedUser, WantedUsers } from '../members-interface.ts';
@@ -8,21 +9,26 @@ import type { MemberSession } from '../sql/member-session.ts';
 import { jsonIn } from '../sql/queryable.ts';
 import { type AppliedUser, readAppliedAccounts } from './applied-users-record.ts';
 import type { Due } from './diff-account.ts';
-import type { RecordedGrant, RecordedGrants, Spelling } from './diff-grants.ts';
+import type { RecordedGrant, RecordedGrants } from './diff-grants.ts';
+import type { Spelling } from './level-spelling.ts';
 import { filterGrants, includedIn, isTableLevel, withNamedPrivileges } from './privileges.ts';
 import { type AccountState, readLiveAccounts, readMissingTables } from './read-live-accounts.ts';
 
 /**
- * The operator's record in an account's own attribute, under the key `given`. It stays with the account when
- * the user leaves the spec. The user can forge it, so it causes no grant unless the spec has changed too.
+ * The record of what the operator has given to an account. It is stored in that account's own attribute,
+ * under the key `given`, and stays there when the user leaves the spec. The user can forge it, so it causes
+ * no grant unless the spec has changed too.
  */
 export interface GivenRecord extends RecordedGrants {
   /**
-   * A digest of the user's desired password, grants and connection limit. It is undefined during an update,
-   * and '' after one that has left something undone.
+   * A digest of the password, grants and connection limit that were applied. It is undefined while an update
+   * is in progress, and '' if the last update could not apply all of them.
    */
   readonly digest?: string | undefined;
-  /** During an update, the declared privileges that were granted before it. The others may be missing. */
+  /**
+   * The declared privileges that had already been granted when the update in progress began. If that update
+   * is interrupted, the next one grants only the others. The list is empty between updates.
+   */
   readonly settled: readonly Grant[];
   /** True if the operator set the account's connection limit, and so may remove it. */
   readonly limited?: true;
@@ -41,7 +47,10 @@ export interface DeclaredAccount {
   /** The live account and its record. Both are undefined if the account does not exist. */
   readonly live: AccountState | undefined;
   readonly given: GivenRecord | undefined;
-  /** What was last applied, or undefined if the user is new in the spec, or predates that record. */
+  /**
+   * What the operator last applied to this user. It is undefined if the user is new in the spec, or if an
+   * older release, which kept no such record, has applied it.
+   */
   readonly applied: AppliedUser | undefined;
   readonly due: Due & { readonly password: boolean };
   readonly spelling: Spelling;
@@ -50,7 +59,9 @@ export interface DeclaredAccount {
 
 export interface DeclaredAccounts {
   readonly accounts: readonly DeclaredAccount[];
-  /** The checksum of the accounts before the last `setUsers`, or undefined if none was recorded. */
+  /**
+   * The checksum that the accounts had at the last `setUsers` (`AppliedAccounts.tried`), if it was recorded.
+   */
   readonly tried: string | undefined;
 }
 
@@ -67,8 +78,9 @@ export async function readDeclaredAccounts(
     session.server,
     wanted.users.map(({ name }) => name),
   );
-  // The digests are keyed with the operator's own password. If that has changed, all of them differ, and only
-  // a connection Secret with another password shows a rotation.
+  // A rotation is normally seen from the password's digest. But the digests are keyed with the operator's own
+  // password, so all of them differ after that has changed. A user then counts as rotated only if its
+  // connection Secret holds another password than the wanted one.
   const hasNewKey = record?.mysql === wanted.mysql && record?.keyId !== wanted.keyId;
   const isRotated = ({ name, password }: WantedUser, applied: AppliedUser): boolean =>
     hasNewKey ? wanted.published?.[name] !== password : applied.password !== wanted.passwordDigests?.[name];
@@ -88,7 +100,10 @@ export async function readDeclaredAccounts(
   return { accounts: accounts.map((one) => ({ ...one, missingTables })), tried: record?.tried };
 }
 
-/** Returns the declared privileges that are pending, or that no finished update has granted before. */
+/**
+ * Returns the declared privileges that still have to be granted: those in `pending`, which an earlier update
+ * could not grant, and those that the account's record does not list as granted.
+ */
 function newGrants(
   user: WantedUser,
   given: GivenRecord | undefined,
@@ -99,6 +114,9 @@ function newGrants(
   return filterGrants(user.grants, (level, one) => isPending(level, one) || !wasGranted(level, one));
 }
 
+/**
+ * Returns what is due for a user that was applied before: the parts in which the spec differs from `applied`.
+ */
 function dueAfterEdit(
   user: WantedUser,
   given: GivenRecord | undefined,
@@ -116,6 +134,11 @@ function dueAfterEdit(
   };
 }
 
+/**
+ * Returns what is due for a user that `AppliedAccounts` does not list, judging by the account's own
+ * attribute. `isWithheld` is true if an administrator has dropped the account or changed its password, and
+ * the password has not been rotated since.
+ */
 function dueWithoutRecord(
   user: WantedUser,
   given: GivenRecord | undefined,
@@ -131,7 +154,8 @@ function dueWithoutRecord(
   };
 }
 
-function parseGiven(json: string | undefined): GivenRecord {
+/** Parses the record in an account's attribute. An account without one gets an empty record. */
+export function parseGiven(json: string | undefined): GivenRecord {
   const { digest, grants, copied, settled, ...rest } = jsonIn<Partial<GivenRecord>>(json) ?? {};
   // MySQL stores the first attribute of an account as it is, so a cleared digest can be null.
   return {

@@ -2,8 +2,8 @@
 import type { Grant } from '../members-interface.ts';
 
 /**
- * Sets of privileges by their level: `*.*`, `app.*` or `app.orders`. A database is spelled as in mysql.db,
- * where it may be a pattern with wildcards.
+ * An account's privileges by their level: `*.*`, `app.*` or `app.orders`. A database name is written as in
+ * mysql.db, where it may be a pattern with wildcards.
  */
 export type PrivilegesByLevel = ReadonlyMap<string, ReadonlySet<string>>;
 
@@ -33,14 +33,19 @@ export const isDatabaseLevel = (level: string): boolean => level.endsWith('.*') 
 export const isTableLevel = (level: string): boolean => !level.endsWith('.*');
 
 /**
- * Returns the grants with only privileges that the grant tables list by name. ALL on a table is expanded, and
- * USAGE, which means no privilege, is left out. ALL on a database is expanded by the reconciler already.
+ * Returns the grants with the names under which the grant tables list their privileges. ALL on a table is
+ * expanded, and USAGE, which means no privilege, is left out. The reconciler has already expanded ALL on a
+ * database.
  */
 export const withNamedPrivileges = <Given extends Grant>(grants: readonly Given[]): Given[] =>
   grants.map((grant) => {
     const named = grant.privileges.flatMap((one) => (/^ALL( PRIVILEGES)?$/.test(one) ? ALL_ON_TABLE : one));
     return { ...grant, privileges: [...new Set(named)].filter((one) => one !== 'USAGE') };
   });
+
+/** True if the grant tables list the privilege in exactly this row, such as `shop\_prod.*`. */
+export const holds = (held: PrivilegesByLevel, row: string, privilege: string): boolean =>
+  held.get(row)?.has(privilege) === true;
 
 /** Returns a function that tells whether the grants include a privilege at exactly the given level. */
 export const includedIn =
@@ -77,10 +82,10 @@ export function grantsWithout<Given extends Grant>(
 export const escapeWildcards = (database: string): string =>
   database.replaceAll('_', '\\_').replaceAll('%', '\\%');
 
-/** True if a pattern of mysql.db matches the name of a database. */
+/** True if a pattern of the grant tables, with the wildcards of LIKE, matches a database name or address. */
 export function matchesPattern(pattern: string, database: string): boolean {
-  // Each entry is true if the pattern so far matches that many characters. A regular expression could
-  // backtrack for minutes on a pattern with many `%`.
+  // `matched[n]` is true if the part of the pattern that was read so far matches the first n characters. A
+  // regular expression is not used, because it could backtrack for minutes on a pattern with many `%`.
   let matched = Array.from({ length: database.length + 1 }, (_, length) => length === 0);
   for (const token of pattern.match(/\\?./gs) ?? []) {
     const before = matched;

@@ -2,11 +2,23 @@
 import { noRowsOnServerError } from '../sql/classify-errors.ts';
 import { jsonIn, type Row, type Sql } from '../sql/queryable.ts';
 import { quoteText } from '../sql/quote.ts';
-import type { Spelling } from './diff-grants.ts';
-import { ALL_ON_TABLE, type PrivilegesByLevel, partsOf } from './privileges.ts';
+import { canMatchAnAddress, matchesAddress } from './account-hosts.ts';
+import type { Grantee } from './effective-privileges.ts';
+import {
+  DATABASE_FLAGS,
+  EXPIRES_AT,
+  EXPIRY,
+  HAS_NARROWER_HOST,
+  isAmong,
+  privilegesInFlags,
+  SERVER_FLAGS,
+  WARNS_AT,
+} from './grant-table-expressions.ts';
+import type { Spelling } from './level-spelling.ts';
+import { type PrivilegesByLevel, partsOf } from './privileges.ts';
 
 /** The state of an account `user@%`. */
-export interface AccountState {
+export interface AccountState extends Grantee {
   readonly isLocked: boolean;
   /** The account's connection limit, or 0 if it has none. */
   readonly limit: number;
@@ -16,17 +28,22 @@ export interface AccountState {
   readonly hashes: readonly [primary: string, retained?: string];
   /** When the password expires, in RFC 3339, if it has a lifetime. */
   readonly expiresAt?: string | undefined;
+  /** When the status begins to warn that the password expires, in RFC 3339, if it has a lifetime. */
+  readonly warnsAt?: string | undefined;
+  /** 'soon' if `warnsAt` has passed and the password has not expired yet. */
   readonly expiry?: 'expired' | 'soon' | undefined;
   /** True if a login needs a client certificate. */
   readonly needsCertificate: boolean;
   /** True if a login needs a second factor. */
   readonly needsSecondFactor: boolean;
-  /** The accounts with a narrower host, as `'user'@'host'`. MySQL prefers them for clients from that host. */
+  /**
+   * The accounts, as `'user'@'host'`, that MySQL prefers to this one for a login from the operator's address.
+   * The addresses of the applications are unknown, so the operator's own pod stands in for them.
+   */
   readonly shadows: readonly string[];
-  readonly privileges: PrivilegesByLevel;
-  /** The global privileges that were revoked for single databases, which partial_revokes allows. */
-  readonly restrictions: readonly { readonly Database: string; readonly Privileges: readonly string[] }[];
-  /** The JSON text of the operator's record in the account's attribute. The user can forge it. */
+  /** The accounts that MySQL prefers to this one only for logins from other addresses. */
+  readonly otherHosts: readonly string[];
+  /** The `GivenRecord` in the account's attribute, as JSON. It is untrusted, because the user can set it. */
   readonly given?: string | undefined;
 }
 
@@ -35,77 +52,22 @@ export interface LiveAccounts {
   readonly accounts: ReadonlyMap<string, AccountState>;
 }
 
-/** How many days before a password expires the status warns about it. */
-export const EXPIRY_WARNING_DAYS = 14;
-
-/** An SQL expression for the time at which the password of a row of mysql.user expires, or NULL. */
-export const EXPIRES_AT =
-  'password_last_changed + INTERVAL NULLIF(IFNULL(password_lifetime, @@global.default_password_lifetime), 0) DAY';
-/** An SQL expression for `AccountState.expiry`. */
-export const EXPIRY = `CASE WHEN password_expired = 'Y' OR ${EXPIRES_AT} < NOW() THEN 'expired' WHEN ${EXPIRES_AT} < NOW() + INTERVAL ${EXPIRY_WARNING_DAYS} DAY THEN 'soon' END`;
-
-const ON_DATABASE = [
-  ...ALL_ON_TABLE,
-  'ALTER ROUTINE',
-  'CREATE ROUTINE',
-  'CREATE TEMPORARY TABLES',
-  'EVENT',
-  'EXECUTE',
-  'GRANT OPTION',
-  'LOCK TABLES',
+/** Returns the queries for the privileges on databases and tables, and for the dynamic privileges. */
+export const grantQueriesFor = (isSelected: string): string[] => [
+  `SELECT User AS user, Host AS host, CONCAT(Db, '.*') AS level, ${DATABASE_FLAGS} AS flags FROM mysql.db WHERE ${isSelected}`,
+  `SELECT User AS user, Host AS host, CONCAT(Db, '.', Table_name) AS level, UPPER(Table_priv) AS names FROM mysql.tables_priv WHERE ${isSelected}`,
+  `SELECT USER AS user, HOST AS host, '*.*' AS level, PRIV AS names FROM mysql.global_grants WHERE ${isSelected}`,
 ];
-const ON_SERVER = [
-  ...ON_DATABASE,
-  'CREATE ROLE',
-  'CREATE TABLESPACE',
-  'CREATE USER',
-  'DROP ROLE',
-  'FILE',
-  'PROCESS',
-  'RELOAD',
-  'REPLICATION CLIENT',
-  'REPLICATION SLAVE',
-  'SHOW DATABASES',
-  'SHUTDOWN',
-  'SUPER',
-];
-/** The privileges whose column in the grant tables is not named after them. */
-const COLUMN_NAMES: Readonly<Record<string, string>> = {
-  'CREATE TEMPORARY TABLES': 'Create_tmp_table',
-  'GRANT OPTION': 'Grant',
-  'REPLICATION CLIENT': 'Repl_client',
-  'REPLICATION SLAVE': 'Repl_slave',
-  'SHOW DATABASES': 'Show_db',
-};
 
-/** Returns an SQL expression with a Y or an N for each of the privileges. */
-const flagsOf = (privileges: readonly string[]): string =>
-  `CONCAT(${privileges.map((one) => `${COLUMN_NAMES[one] ?? one.replaceAll(' ', '_')}_priv`)})`;
-export const SERVER_FLAGS: string = flagsOf(ON_SERVER);
-export const DATABASE_FLAGS: string = flagsOf(ON_DATABASE);
-
-/**
- * An SQL condition that an account with a narrower host can match a client on the network. Without name
- * resolution, `localhost` matches only the server's socket.
- */
-const IS_NARROWER = "Host NOT IN ('%', '') AND NOT (Host = 'localhost' AND @@global.skip_name_resolve)";
-
-/** The number of users from which a scan of a grant table is cheaper than a lookup of each in its index. */
-const SCAN_FROM_USERS = 20;
-
-/** Returns an SQL condition for the rows of these users, and of anonymous accounts, which shadow them. */
-export const isAmong = (users: readonly string[]): string =>
-  `${users.length < SCAN_FROM_USERS ? 'User' : 'CAST(User AS BINARY)'} IN (${['', ...users].map(quoteText)})`;
+const inRfc3339 = (time: string): string => `DATE_FORMAT(${time}, '%Y-%m-%dT%TZ')`;
 
 const queriesFor = (isSelected: string): string[] => [
-  'SELECT @@global.partial_revokes AS literal, @@lower_case_table_names > 0 AS folds',
+  "SELECT @@global.partial_revokes AS literal, @@lower_case_table_names > 0 AS folds, SUBSTRING_INDEX(USER(), '@', -1) AS address",
   `SELECT User AS user, account_locked AS locked, max_user_connections AS most, plugin, HEX(authentication_string) AS hash,
-    DATE_FORMAT(${EXPIRES_AT}, '%Y-%m-%dT%TZ') AS expires, ${EXPIRY} AS expiry, ssl_type AS tls, ${SERVER_FLAGS} AS flags, User_attributes AS attributes
+    ${inRfc3339(EXPIRES_AT)} AS expires, ${inRfc3339(WARNS_AT)} AS warns, ${EXPIRY} AS expiry, ssl_type AS tls, ${SERVER_FLAGS} AS flags, User_attributes AS attributes
     FROM mysql.user WHERE Host = '%' AND ${isSelected}`,
-  `SELECT User AS user, Host AS host FROM mysql.user WHERE ${isSelected} AND ${IS_NARROWER} ORDER BY User, Host`,
-  `SELECT User AS user, CONCAT(Db, '.*') AS level, ${DATABASE_FLAGS} AS flags FROM mysql.db WHERE Host = '%' AND ${isSelected}`,
-  `SELECT User AS user, CONCAT(Db, '.', Table_name) AS level, UPPER(Table_priv) AS names FROM mysql.tables_priv WHERE Host = '%' AND ${isSelected}`,
-  `SELECT USER AS user, '*.*' AS level, PRIV AS names FROM mysql.global_grants WHERE HOST = '%' AND ${isSelected}`,
+  `SELECT User AS user, Host AS host FROM mysql.user WHERE ${isSelected} AND ${HAS_NARROWER_HOST} ORDER BY User, Host`,
+  ...grantQueriesFor(`Host = '%' AND ${isSelected}`),
 ];
 
 /** The authentication plugin that every server has. */
@@ -113,7 +75,7 @@ export const DEFAULT_PLUGIN = 'caching_sha2_password';
 
 /**
  * Returns the loaded authentication plugins, or none if they are unknown. The query needs a temporary table
- * on disk, so it fails on a full volume, and is sent only if an account has another plugin than the default.
+ * on disk, and fails on a full volume. So callers send it only if an account uses a non-default plugin.
  */
 export async function readPlugins(server: Sql): Promise<string[]> {
   const query =
@@ -134,7 +96,10 @@ export async function readLiveAccounts(server: Sql, users: readonly string[]): P
     queriesFor(isAmong(users)).map((query) => server.rows(query)),
   );
   const plugins = found.some(({ plugin }) => plugin !== DEFAULT_PLUGIN) ? await readPlugins(server) : [];
-  const shadows = Map.groupBy(narrower, ({ user }) => user);
+  const narrowerByUser = Map.groupBy(
+    narrower.filter(({ host }) => canMatchAnAddress(String(host))),
+    ({ user }) => user,
+  );
   const grantsByUser = Map.groupBy(grants.flat(), ({ user }) => user);
   const stateOf = (row: Row): AccountState => {
     const attributes = jsonIn<Attributes>(row.attributes) ?? {};
@@ -147,11 +112,13 @@ export async function readLiveAccounts(server: Sql, users: readonly string[]): P
       isPluginLoaded: plugins.length === 0 || plugins.includes(String(row.plugin)),
       hashes: retained ? [hash, Buffer.from(retained).toString('hex')] : [hash],
       expiresAt: row.expires ?? undefined,
+      warnsAt: row.warns ?? undefined,
       expiry: (row.expiry ?? undefined) as AccountState['expiry'],
       needsCertificate: row.tls === 'X509' || row.tls === 'SPECIFIED',
       needsSecondFactor: attributes.multi_factor_authentication !== undefined,
-      shadows: [...(shadows.get(row.user) ?? []), ...(shadows.get('') ?? [])].map(
-        ({ user, host }) => `${quoteText(user ?? '')}@${quoteText(host ?? '')}`,
+      ...divideByAddress(
+        [row.user, ''].flatMap((user) => narrowerByUser.get(user) ?? []),
+        settings?.address ?? '',
       ),
       privileges: privilegesIn([
         { level: '*.*', flags: row.flags ?? '' },
@@ -167,12 +134,25 @@ export async function readLiveAccounts(server: Sql, users: readonly string[]): P
   };
 }
 
-function privilegesIn(rows: readonly Row[]): PrivilegesByLevel {
+/** Divides accounts with a narrower host than `%` by whether they match the operator's address. */
+function divideByAddress(
+  accounts: readonly Row[],
+  address: string,
+): Pick<AccountState, 'shadows' | 'otherHosts'> {
+  const nameOf = ({ user, host }: Row): string => `${quoteText(user ?? '')}@${quoteText(host ?? '')}`;
+  const isMatch = ({ host }: Row): boolean => matchesAddress(String(host), address);
+  return {
+    shadows: accounts.filter(isMatch).map(nameOf),
+    otherHosts: accounts.filter((account) => !isMatch(account)).map(nameOf),
+  };
+}
+
+/** Collects the privileges of one account from rows that have a `level`, and either `flags` or `names`. */
+export function privilegesIn(rows: readonly Row[]): PrivilegesByLevel {
   const byLevel = new Map<string, Set<string>>();
   for (const { level, flags, names } of rows) {
-    // The flags of mysql.user begin with those of mysql.db, so one list names both.
     const privileges = flags
-      ? ON_SERVER.filter((_, position) => flags[position] === 'Y')
+      ? privilegesInFlags(flags)
       : (names?.split(',') ?? []).map((name) => (name === 'GRANT' ? 'GRANT OPTION' : name));
     byLevel.set(String(level), new Set([...(byLevel.get(String(level)) ?? []), ...privileges]));
   }

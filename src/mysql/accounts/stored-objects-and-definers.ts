@@ -6,6 +6,7 @@
 import { abbreviateList } from '../../util/abbreviate-list.ts';
 import type { Grant } from '../members-interface.ts';
 import type { MemberSession } from '../sql/member-session.ts';
+import { columnOf } from './grant-table-expressions.ts';
 
 /** The stored objects of one kind that one account has defined in one database. */
 export interface StoredObjects {
@@ -22,8 +23,8 @@ export interface StoredObjects {
    */
   readonly runsAsDefiner: boolean;
   /**
-   * Set if the definer's `account` does not exist, or lacks the `privilege` to run these objects. Only global
-   * and database grants count, not roles or table grants.
+   * What the definer lacks to run these objects: its `account`, or the `privilege`. It is undefined if the
+   * definer has both. Only global and database grants count, not roles or table grants.
    */
   readonly lacks?: 'account' | 'privilege' | undefined;
   /**
@@ -31,13 +32,16 @@ export interface StoredObjects {
    * checks the grants on that database instead of those on the objects' own.
    */
   readonly uses?: string | undefined;
-  /** True if the objects' definitions could not be searched, so that `uses` is only assumed. */
+  /**
+   * True if the objects' definitions could not be searched, so that they are only assumed to mention `uses`.
+   */
   readonly isPresumed?: boolean;
 }
 
 /**
- * The information_schema table and columns for each kind of stored object. `needs` is the privilege that the
- * definer must have for such an object to run at all.
+ * Where information_schema lists each kind of stored object: its `table`, the `prefix` of its name columns,
+ * and the expressions for its SQL SECURITY and its `text`. `needs` is the privilege that the definer must
+ * have for such an object to run at all.
  */
 export const STORED_OBJECT_KINDS = {
   trigger: {
@@ -82,8 +86,8 @@ export async function readStoredObjects({ server }: MemberSession): Promise<Stor
   for (const [kind, { table, prefix, security, needs }] of Object.entries(STORED_OBJECT_KINDS)) {
     const rows = await server.rows(`SELECT o.*, CASE
         WHEN NOT EXISTS (SELECT 1 FROM mysql.user WHERE ${IS_DEFINER}) THEN 'account'
-        WHEN NOT EXISTS (SELECT 1 FROM mysql.user WHERE ${IS_DEFINER} AND ${needs}_priv = 'Y')
-          AND NOT EXISTS (SELECT 1 FROM mysql.db d FORCE INDEX (User) WHERE ${IS_DEFINER} AND ${needs}_priv = 'Y' AND CAST(o.db AS BINARY) LIKE d.Db) THEN 'privilege' END AS lacks
+        WHEN NOT EXISTS (SELECT 1 FROM mysql.user WHERE ${IS_DEFINER} AND ${columnOf(needs)} = 'Y')
+          AND NOT EXISTS (SELECT 1 FROM mysql.db d FORCE INDEX (User) WHERE ${IS_DEFINER} AND ${columnOf(needs)} = 'Y' AND CAST(o.db AS BINARY) LIKE d.Db) THEN 'privilege' END AS lacks
       FROM (SELECT ${prefix}_SCHEMA AS db, DEFINER AS definer, ${security} AS security, SUBSTRING_INDEX(DEFINER, '@', -1) AS at,
           MIN(${prefix}_NAME) AS name, COUNT(*) AS count
         FROM information_schema.${table} WHERE DEFINER NOT LIKE 'mysql.%' GROUP BY 1, 2, 3, 4) o ORDER BY db, name`);
@@ -110,6 +114,7 @@ export const definedBy = (user: string, all: readonly StoredObjects[]): StoredOb
 export const isInDatabase = (database: string, objects: Pick<StoredObjects, 'database'>): boolean =>
   objects.database === database || objects.database === database.toLowerCase();
 
+/** True if the grants include the privilege without which a definer cannot run this kind of object. */
 export const mayRun = ({ kind }: StoredObjects, grants: readonly Grant[]): boolean =>
   grants.some(({ privileges }) => privileges.includes(STORED_OBJECT_KINDS[kind].needs));
 

@@ -1,6 +1,8 @@
 /**
- * Reads and writes the owners table, which records the databases and accounts of tenants. Account attributes
- * would not do: a follower does not replicate them, and a user can set its own together with its password.
+ * Reads and writes the table mysql_operator.owners. It records which namespace owns each database and account
+ * of a tenant (a MysqlDatabase), and what the operator has applied to those accounts. Account attributes
+ * cannot hold this: a follower does not replicate them, and a user can set its own together with its
+ * password.
  */
 import { OWNERS_SCHEMA, OWNERS_TABLE } from '../../api/operator-account-names.ts';
 import type { Grant } from '../members-interface.ts';
@@ -8,6 +10,7 @@ import { serverError } from '../sql/classify-errors.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 import { jsonIn, type Row } from '../sql/queryable.ts';
 import { quoteText } from '../sql/quote.ts';
+import { IS_PAST_LIFETIME } from './grant-table-expressions.ts';
 
 export interface Owner {
   readonly kind: 'database' | 'user';
@@ -20,8 +23,8 @@ export interface Owner {
 /** The MysqlDatabases that last requested a database or user. Only they may drop it. */
 export interface NameClaim {
   /**
-   * The uid of the Mysql. Its name and group name would not do, because a restore may share both with its
-   * source.
+   * The uid of the Mysql on which the request was made. Its name or its Group Replication name would not
+   * identify it, because a restored Mysql may share both with the original.
    */
   readonly mysql: string;
   /** The generation of each MysqlDatabase, by its uid. */
@@ -37,8 +40,8 @@ interface DatabaseAccess {
    */
   readonly digest?: string | undefined;
   /**
-   * Equals `digest` once a test login with those settings has succeeded. Undefined before that, or if the
-   * account has changed since.
+   * The same value as `digest` once a test login with those settings has succeeded. It is undefined before
+   * that, and if the account has changed since.
    */
   readonly provenDigest?: string | undefined;
 }
@@ -53,8 +56,9 @@ export interface ServerAccount {
 }
 
 /**
- * Returns the lookup key of a database or user name. It ignores letter case, whatever lower_case_table_names
- * is on this server or will be after a migration.
+ * Returns the key under which the owner of a database or user name is looked up. The key ignores letter case,
+ * because names that differ only in case collide on a server with lower_case_table_names, to which the data
+ * may move later.
  */
 export const ownerKey = (kind: Owner['kind'], name: string): string => `${kind} ${name.toLowerCase()}`;
 
@@ -142,12 +146,14 @@ export interface AccountRecord {
    */
   readonly group: string;
   /**
-   * A hash of the account's state, such as its password and privileges, from when it was completely set up.
+   * The value of FINGERPRINT from when the operator last finished setting the account up. If the live value
+   * differs, the account has changed since.
    */
   readonly fingerprint?: string | undefined;
   /**
-   * Whose lock the account has. The operator records its own before it locks, and lifts no other. It records
-   * an administrator's when it finds it, so that the lock also holds on a restore or a standby.
+   * Who has locked the account. The operator records its own lock before it sets it, and unlocks no other. It
+   * records an administrator's lock when it notices it, so that the lock also holds on a restore or a
+   * standby.
    *
    * Legacy (data of b9a49cb): That release does not record its locks, so this is undefined in its records.
    */
@@ -206,11 +212,12 @@ export async function writeRecord(
 export const TENANT_ATTRIBUTE = `ATTRIBUTE '{"mysqlDatabase": true}'`;
 
 /**
- * An SQL expression that hashes the state of the account `u`, to detect changes that could lock the user out
- * of its database or let it into another.
+ * An SQL expression that hashes the state of the account in the row `u` of mysql.user, to detect changes that
+ * could lock the user out of its database or let it into another. The owners table stores its value, so the
+ * expression must keep giving the same one.
  */
 const FINGERPRINT = `LEFT(SHA2(CONCAT_WS(' ', HEX(authentication_string), ssl_type, max_user_connections, password_expired,
-    password_last_changed + INTERVAL NULLIF(IFNULL(password_lifetime, @@global.default_password_lifetime), 0) DAY < NOW(), @@global.partial_revokes,
+    ${IS_PAST_LIFETIME}, @@global.partial_revokes,
     (SELECT SUM(CRC32(CONCAT_WS(' ', HEX(Db), d.Select_priv, d.Insert_priv, d.Create_priv))) FROM mysql.db d WHERE d.User = u.User AND d.Host = u.Host)), 256), 16)`;
 
 export interface LiveAccount extends ServerAccount {
@@ -221,8 +228,9 @@ export interface LiveAccount extends ServerAccount {
 }
 
 /**
- * Stands in for the owning namespace of a tenant account that no longer has one. Such an account came with a
- * follower's initial copy, and was then dropped on the source; followers do not replicate account changes.
+ * The placeholder for the namespace of a tenant's account that no namespace owns any more. A follower has
+ * such an account if it copied the account from its source, and the source has dropped it since, because
+ * followers replicate the owners table but not changes of accounts.
  */
 export const FORMER_OWNER = '(none)';
 

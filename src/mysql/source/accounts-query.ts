@@ -2,6 +2,7 @@
  * Reads the accounts of a server from the grant tables, with SELECT alone. The server sends one short row for
  * each account, however many grants it has, and no password hash.
  */
+import { IS_EXPIRED } from '../accounts/grant-table-expressions.ts';
 import { fromHex } from '../agent-protocol/hex.ts';
 import { PASSWORD_PLUGINS, USER_ACCOUNTS, USER_ROUTINES } from './cloud-provider-accounts-and-schemas.ts';
 
@@ -18,18 +19,11 @@ const privilegeColumns = (privileges: string): string =>
 
 const attribute = (path: string): string => `User_attributes->>'$.${path}'`;
 
-/**
- * An SQL expression for a password's lifetime in days, or NULL for no limit. It is needed because
- * `password_expired` stays N when a password expires by age.
- */
-const LIFETIME = 'NULLIF(IFNULL(password_lifetime, @@global.default_password_lifetime), 0)';
-const IS_EXPIRED = `IFNULL(password_expired = 'Y' OR password_last_changed + INTERVAL ${LIFETIME} DAY < NOW(), 0)`;
-
 /** The account properties that affect a login, each as a list of SQL expressions on mysql.user. */
 const LOGIN = {
   password: ['plugin', "IFNULL(authentication_string, '')", attribute('multi_factor_authentication')],
   secondPassword: [attribute('additional_password')],
-  expiry: [IS_EXPIRED, 'password_lifetime'],
+  expiry: [`IFNULL(${IS_EXPIRED}, 0)`, 'password_lifetime'],
   tls: ['ssl_type', 'ssl_cipher', 'x509_issuer', 'x509_subject'],
   limits: [
     'max_questions',

@@ -1,6 +1,6 @@
 /** Compares a tenant's account with what one MysqlDatabase requests for it. It does no I/O. */
 import { type AccountDifference, diffAccount, type WantedAccount } from '../accounts/diff-account.ts';
-import { type Spelling, spell } from '../accounts/diff-grants.ts';
+import { type Spelling, spell } from '../accounts/level-spelling.ts';
 import { escapeWildcards } from '../accounts/privileges.ts';
 import type { LiveAccounts } from '../accounts/read-live-accounts.ts';
 import type { AccountRecord } from '../accounts/tenant-owners-table.ts';

@@ -55,7 +55,7 @@ export function planUser(
   const named = ({ message }: Pick<AccountFinding, 'message'>) => `${fieldOf('users', user)}: ${message}`;
   // While the account is being updated, name only what the update cannot change.
   const warnings = findings
-    .filter(({ cause }) => isDone || cause === 'Shadowed' || cause === 'Authentication')
+    .filter(({ cause }) => isDone || ['Shadowed', 'OtherHost', 'Authentication'].includes(cause))
     .map(named);
   const faults = findings.filter(({ cause }) => LOGIN_FAULTS.has(cause)).map(named);
   if (!account) faults.push(named({ message: 'it has no account.' }));

@@ -7,10 +7,13 @@ import { join } from 'node:path';
 import { before, describe, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { readAccountsStamp, readManagedChecksum } from '../../../src/mysql/accounts/accounts-checksum.ts';
+import { readAccounts } from '../../../src/mysql/accounts/tenant-owners-table.ts';
+import { ACCOUNTS_QUERY, parseAccounts } from '../../../src/mysql/source/accounts-query.ts';
 import { Session } from '../../../src/mysql/sql/session.ts';
 import { checkOut, FIRST_RELEASE_OF } from '../../support/release.ts';
 import { DeclaredUsers, PASSWORD, type Spec, statementsIn, wantedFor } from '../support/declared-users.ts';
 import { ACCESS } from '../support/group.ts';
+import { atLeast } from '../support/installation.ts';
 import { type Pod, sqlAs } from '../support/pod.ts';
 import { live, noTenants, withTenants } from '../support/tenants.ts';
 
@@ -19,9 +22,9 @@ const LOCKED = 3118;
 const READ = 'SELECT * FROM shop_prod.item';
 const WRITE = 'DELETE FROM shop_prod.item';
 const READ_LOOKALIKE = 'SELECT * FROM shopxprod.item';
-const age = (user: string, days: number) => [
-  `ALTER USER ${user} PASSWORD EXPIRE INTERVAL 90 DAY`,
-  `UPDATE mysql.user SET password_last_changed = NOW() - INTERVAL ${days} DAY WHERE User = '${user}'`,
+const age = (user: string, days: number, lifetime: number | 'DEFAULT' = 90) => [
+  `ALTER USER ${user} PASSWORD EXPIRE ${lifetime === 'DEFAULT' ? lifetime : `INTERVAL ${lifetime} DAY`}`,
+  `UPDATE mysql.user SET password_last_changed = NOW() - INTERVAL ${days * 24} HOUR WHERE User = '${user}'`,
   'FLUSH PRIVILEGES',
 ];
 
@@ -39,10 +42,13 @@ describe('accounts that differ from their declaration', { skip: noTenants }, () 
   const executed = async () => (await pod.sql('SELECT @@global.gtid_executed AS gtids'))[0]?.gtids;
   const server = { rows: (query: string) => pod.sql(query) } as never;
   const agentChecksum = () => readManagedChecksum(server);
-  async function withPartialRevokes(work: () => Promise<void>) {
-    await pod.sql('SET GLOBAL partial_revokes = ON');
-    await work().finally(() => pod.sql('SET GLOBAL partial_revokes = OFF'));
+  async function withSettings(settings: Record<string, string>, work: () => Promise<void>) {
+    const set = (valueFor: (name: string) => string | undefined) =>
+      pod.sql('DO 1', ...Object.keys(settings).map((name) => `SET GLOBAL ${name} = ${valueFor(name)}`));
+    await set((name) => settings[name]);
+    await work().finally(() => set(() => 'DEFAULT'));
   }
+  const withPartialRevokes = (work: () => Promise<void>) => withSettings({ partial_revokes: 'ON' }, work);
 
   /**
    * Each case is the cause that the drift report must give, followed by the SQL with which an administrator
@@ -52,6 +58,7 @@ describe('accounts that differ from their declaration', { skip: noTenants }, () 
     ['Locked', 'ALTER USER $ ACCOUNT LOCK'],
     ['Revoked', 'REVOKE DELETE ON `shop\\_prod`.* FROM $'],
     ['Shadowed', "CREATE USER $@'127.0.0.%' IDENTIFIED BY 'other'"],
+    ['Shadowed', "CREATE USER $@'127.0.0.0/255.0.0.0' IDENTIFIED BY 'other'"],
     ['Authentication', 'ALTER USER $ REQUIRE X509'],
     ['Dropped', 'DROP USER $'],
     ['PasswordChanged', "ALTER USER $ IDENTIFIED BY 'other'"],
@@ -153,6 +160,147 @@ describe('accounts that differ from their declaration', { skip: noTenants }, () 
     assert.equal(await users.attempt('aging', 'DO 1'), 'ok');
   });
 
+  test('a short-lived password of a user or a tenant is reported only in the last quarter of its lifetime, and a rotation ends the warning', async () => {
+    const spec = { users: [{ name: 'brief' }] };
+    const object = live('a/fleeting');
+    await withSettings({ default_password_lifetime: '7' }, async () => {
+      await users.apply(spec);
+      assert.deepEqual([await users.causes(), (await apply([object])).text.trim()], [[], '']);
+      for (const [days, lifetime, isReported] of [
+        [0.5, 1, false],
+        [0.875, 1, true],
+        [350, 365, false],
+        [352, 365, true],
+        [5, 'DEFAULT', false],
+        [5.5, 'DEFAULT', true],
+      ] as const) {
+        await pod.sql(...age('brief', days, lifetime), ...age('fleeting', days, lifetime));
+        assert.deepEqual(
+          [days, await users.causes(), /expires on/.test((await apply([object])).text)],
+          [days, isReported ? ['brief PasswordExpiring'] : [], isReported],
+        );
+      }
+      await users.apply(spec, { brief: 'rotated' });
+      assert.deepEqual(await users.causes(), []);
+      const { time = '', warningTime = '' } = (await users.review()).nextExpiry ?? {};
+      assert.equal((Date.parse(time) - Date.parse(warningTime)) / 3_600_000, 42);
+    });
+  });
+
+  test('an account for a host from which the operator does not connect is a note that claims no loss, for a user and for a tenant', async () => {
+    await users.apply({ users: [{ name: 'twin' }] });
+    const object = live('a/twinned');
+    await apply([object]);
+    for (const [user, host, causes] of [
+      ['twin', '10.9.8.7', ['twin OtherHost']],
+      ['twin', '10.0.0.0/255.0.0.0', ['twin OtherHost']],
+      ['', '192.168.%', ['twin OtherHost']],
+      ['twin', 'localhost', []],
+      ['twin', '%.example.com', []],
+      ['twin', '127.%', ['twin Shadowed']],
+    ] as const) {
+      await pod.sql(`CREATE USER '${user}'@'${host}' IDENTIFIED BY 'other'`);
+      const outcome = [await users.causes(), await users.attempt('twin', 'DO 1')];
+      await pod.sql(`DROP USER '${user}'@'${host}'`);
+      assert.deepEqual([host, ...outcome], [host, causes, host === '127.%' ? 1045 : 'ok']);
+    }
+    await pod.sql("CREATE USER twinned@'10.9.8.7'");
+    const { text, reasons } = await apply([object]);
+    assert.deepEqual(reasons, ['Ready']);
+    assert.match(text, /10\.9\.8\.7.*Other clients are not affected/);
+    assert.doesNotMatch(text, /restore|DROP/);
+  });
+
+  /**
+   * In each case, an administrator revokes the declared DELETE on shop_prod and then runs the SQL, in which
+   * `$` is the user, and `$a` and `$b` are roles. `works` says whether MySQL then lets the user delete rows.
+   */
+  const DEFAULT_ROLE = ['GRANT $a TO $', 'SET DEFAULT ROLE $a TO $'];
+  const TO_ROLE = 'GRANT DELETE ON `shop\\_prod`.* TO $a';
+  const SUBSTITUTES: [what: string, works: boolean, sql: string[], settings?: Record<string, string>][] = [
+    ['a default role', true, [TO_ROLE, ...DEFAULT_ROLE]],
+    ['a role that is not active', false, [TO_ROLE, 'GRANT $a TO $']],
+    [
+      'a role that is activated at login',
+      true,
+      [TO_ROLE, 'GRANT $a TO $'],
+      { activate_all_roles_on_login: 'ON' },
+    ],
+    ['a nested role', true, ['GRANT DELETE ON *.* TO $b', 'GRANT $b TO $a', ...DEFAULT_ROLE]],
+    ["a role's grant with wildcards", true, ['GRANT DELETE ON `shop%`.* TO $a', ...DEFAULT_ROLE]],
+    [
+      "a role's grant that its own grant hides",
+      false,
+      ['GRANT DELETE ON shop_prod.* TO $a', ...DEFAULT_ROLE],
+    ],
+    [
+      "a role's grant and none of its own",
+      true,
+      ['REVOKE ALL, GRANT OPTION FROM $', 'GRANT ALL ON shop_prod.* TO $a', ...DEFAULT_ROLE],
+    ],
+    [
+      "a role's grant that a wider pattern hides",
+      false,
+      [TO_ROLE, 'GRANT SELECT ON `shop%`.* TO $a', ...DEFAULT_ROLE],
+    ],
+    ['a default role with other privileges', false, ['GRANT DELETE ON shopxprod.* TO $a', ...DEFAULT_ROLE]],
+    ['a mandatory role', atLeast('9.5.0'), [TO_ROLE], { mandatory_roles: "'$a'" }],
+    [
+      'a mandatory role that is activated at login',
+      true,
+      [TO_ROLE],
+      { mandatory_roles: "'$b, `$a`@`%`'", activate_all_roles_on_login: 'ON' },
+    ],
+    ['a global grant under partial_revokes', true, ['GRANT DELETE ON *.* TO $'], { partial_revokes: 'ON' }],
+    [
+      "a role's global grant with a partial revoke",
+      false,
+      ['GRANT DELETE ON *.* TO $a', 'REVOKE DELETE ON shop_prod.* FROM $a', ...DEFAULT_ROLE],
+      { partial_revokes: 'ON' },
+    ],
+  ];
+  for (const [index, [what, works, statements, settings = {}]] of SUBSTITUTES.entries())
+    test(`a revoked privilege is ${works ? 'not' : 'still'} reported if the user has ${what}`, async () => {
+      const name = `member${index}`;
+      const named = (text: string) => text.replaceAll('$', name);
+      await users.apply({ users: [{ name, readWrite: ['shop_prod'] }] });
+      await pod.sql(...['CREATE ROLE $a, $b', 'REVOKE DELETE ON `shop\\_prod`.* FROM $'].map(named));
+      await withSettings(JSON.parse(named(JSON.stringify(settings))), async () => {
+        await pod.sql(...statements.map(named));
+        const outcome = [await users.causes(), await users.attempt(name, WRITE)];
+        // MySQL refuses to turn partial_revokes off while a role has a partial revoke.
+        await pod.sql(named('REVOKE ALL, GRANT OPTION FROM $a'));
+        assert.deepEqual(outcome, works ? [[], 'ok'] : [[`${name} Revoked`], DENIED_ON_TABLE]);
+      });
+    });
+
+  test('each change that gives or takes a privilege through a role changes the checksums, so that it is noticed', async () => {
+    await users.apply({ users: [{ name: 'cast', readWrite: ['shop_prod'] }] });
+    await pod.sql(
+      'CREATE ROLE outer_role, inner_role@localhost',
+      'REVOKE DELETE ON `shop\\_prod`.* FROM cast',
+    );
+    await pod.sql('GRANT outer_role TO cast', 'GRANT inner_role@localhost TO outer_role');
+    await pod.sql('GRANT DELETE ON `shop\\_prod`.* TO inner_role@localhost');
+    const read = () => Promise.all([users.checksum(), agentChecksum(), readAccountsStamp(server)]);
+    for (const [statement, works] of [
+      ['SET GLOBAL activate_all_roles_on_login = ON', true],
+      ['SET GLOBAL activate_all_roles_on_login = OFF', false],
+      ['SET DEFAULT ROLE outer_role TO cast', true],
+      ['REVOKE inner_role@localhost FROM outer_role', false],
+      ['GRANT DELETE ON `shop\\_prod`.* TO outer_role', true],
+      ['REVOKE DELETE ON `shop\\_prod`.* FROM outer_role', false],
+    ] as const) {
+      const before = await read();
+      await pod.sql(statement);
+      const unchanged = (await read()).filter((value, index) => value === before[index]);
+      assert.deepEqual(
+        [statement, unchanged, await users.causes(), await users.attempt('cast', WRITE)],
+        [statement, [], ...(works ? [[], 'ok'] : [['cast Revoked'], DENIED_ON_TABLE])],
+      );
+    }
+  });
+
   test('a changed connection limit, password plugin and partial revoke are reported as drift, and undone by the suggested fixes', async () => {
     const grants = [{ privileges: ['SELECT'], level: '*.*' }];
     const spec = { users: [{ name: 'varied', maxConnections: 5, grants }] };
@@ -247,6 +395,54 @@ describe('accounts that differ from their declaration', { skip: noTenants }, () 
     assert.equal(await users.attempt('legacy', WRITE), DENIED_ON_TABLE);
   });
 
+  test('after a user has left the spec, a privilege that the operator copied from a grant with wildcards lasts exactly as long as that grant', async () => {
+    await pod.sql(
+      `CREATE USER former IDENTIFIED BY '${PASSWORD}'`,
+      'GRANT DELETE, UPDATE ON shop_prod.* TO former',
+    );
+    await users.apply({ users: [{ name: 'former', readOnly: ['shop_prod'] }] });
+    const outcomes = async () => {
+      assert.deepEqual(await users.causes(), []);
+      const statements = [READ, WRITE, 'UPDATE shop_prod.item SET id = 1'];
+      return Promise.all(statements.map((one) => users.attempt('former', one)));
+    };
+    await users.apply({ users: [{ name: 'successor' }] });
+    assert.deepEqual(await outcomes(), ['ok', 'ok', 'ok']);
+    const checksums = [await users.checksum(), await agentChecksum()];
+    await pod.sql('REVOKE DELETE ON shop_prod.* FROM former');
+    assert.notEqual(await users.checksum(), checksums[0]);
+    assert.notEqual(await agentChecksum(), checksums[1]);
+    const [finding] = (await users.review()).findings;
+    assert.deepEqual([finding?.user, finding?.cause], ['former', 'RepairWaits']);
+    assert.deepEqual(await outcomes(), ['ok', DENIED_ON_TABLE, 'ok']);
+
+    // The copy is also watched if the spec has no users at all, and is never granted again.
+    await users.apply({});
+    const checksum = await users.checksum();
+    await pod.sql('REVOKE UPDATE ON shop_prod.* FROM former', 'GRANT DELETE ON shop_prod.* TO former');
+    assert.notEqual(await users.checksum(), checksum);
+    assert.deepEqual(await outcomes(), ['ok', DENIED_ON_TABLE, DENIED_ON_TABLE]);
+    const before = await executed();
+    await outcomes();
+    assert.equal(await executed(), before);
+  });
+
+  test("a record of copies in an account's attribute takes no privilege from a tenant, and no declared one from a former user", async () => {
+    const { password = '' } = (await apply([live('a/claimant')])).logins[0] ?? {};
+    await users.apply({ users: [{ name: 'retired', readOnly: ['shop_prod'] }] });
+    const record = (on: string) => JSON.stringify({ given: { copied: [{ on, privileges: ['SELECT'] }] } });
+    await pod.sql(
+      'CREATE TABLE claimant.item (id INT PRIMARY KEY)',
+      `ALTER USER claimant ATTRIBUTE '${record('claimant.*')}'`,
+      `ALTER USER retired ATTRIBUTE '${record('shop_prod.*')}'`,
+    );
+    await users.apply({});
+    assert.deepEqual(await users.causes(), []);
+    assert.equal(await users.attempt('claimant', 'SELECT * FROM claimant.item', password), 'ok');
+    assert.equal(await users.attempt('retired', READ), 'ok');
+    await pod.sql('DROP USER claimant');
+  });
+
   test('declared grants keep working when partial_revokes is turned on and off, and a revoked privilege stays revoked', async () => {
     await users.apply({ users: [{ name: 'respelled', readWrite: ['shop_prod'] }] });
     await pod.sql('REVOKE DELETE ON `shop\\_prod`.* FROM respelled');
@@ -336,6 +532,44 @@ describe('accounts that differ from their declaration', { skip: noTenants }, () 
       /\[aged\]: its password has expired.*\[lost\]: it has no account.*\[altered\]: .*changed by SQL.*\[barred\]: .*locked/,
     );
     assert.doesNotMatch(faults, /sound/);
+  });
+
+  test('the checksums and fingerprints of accounts have the values that release 0.2.0 has stored', async () => {
+    const lifetimes = {
+      pinned_expired: 'INTERVAL 90 DAY',
+      pinned_valid: 'INTERVAL 60000 DAY',
+      pinned_lasting: 'DEFAULT',
+    };
+    const names = Object.keys(lifetimes);
+    await users.apply({ users: [{ name: 'unpinned' }] });
+    await pod.sql(
+      ...Object.entries(lifetimes).flatMap(([name, lifetime]) => [
+        `CREATE USER ${name} WITH MAX_USER_CONNECTIONS 3 PASSWORD EXPIRE ${lifetime}`,
+        `GRANT PROCESS, REPLICATION CLIENT, BACKUP_ADMIN ON *.* TO ${name}`,
+        `GRANT SELECT, CREATE TEMPORARY TABLES, TRIGGER ON shop_prod.* TO ${name}`,
+        `GRANT INSERT ON shopxprod.item TO ${name}`,
+      ]),
+      "UPDATE mysql.user SET password_last_changed = FROM_UNIXTIME(1600000000) WHERE User LIKE 'pinned%'",
+    );
+    users.adopt({ users: names.map((name) => ({ name })) });
+    const ofTenants = await readAccounts({ server } as never, []);
+    const ofSource = parseAccounts((await pod.sql(ACCOUNTS_QUERY)).map(({ line }) => String(line)));
+    assert.deepEqual(
+      [
+        await users.checksum(),
+        ...names.map((name) => ofTenants.find((one) => one.name === name)?.fingerprint),
+        ...names.map((name) => ofSource.all.get(`${name}@%`)?.checksums),
+      ],
+      [
+        '33211ad49e470b24',
+        'eff025a79828cbf2',
+        '33602d5ebc0f543e',
+        '3da3e354dcbf73fe',
+        'O60O81,6ME2UX,4VO6SX,TDTAJC,FIPMD2,X278WA,,,',
+        'O60O81,6ME2UX,UASZQ1,TDTAJC,FIPMD2,X278WA,,,',
+        'O60O81,6ME2UX,FIIH3O,TDTAJC,FIPMD2,X278WA,,,',
+      ],
+    );
   });
 
   describe(`after an upgrade from ${FIRST_RELEASE_OF.drops}`, () => {

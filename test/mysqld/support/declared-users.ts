@@ -7,7 +7,12 @@ import type { MysqlSpec } from '../../../src/api/mysql.ts';
 import { passwordKey } from '../../../src/api/secret-keys-and-values.ts';
 import { newSecret } from '../../../src/controller/desired/credentials-secret.ts';
 import { requestedUsers } from '../../../src/controller/desired/users.ts';
-import type { AccountFinding, Members, WantedUsers } from '../../../src/mysql/members-interface.ts';
+import type {
+  AccountFinding,
+  AccountsReview,
+  Members,
+  WantedUsers,
+} from '../../../src/mysql/members-interface.ts';
 import { aMysql } from '../../support/settings.ts';
 import { ACCESS, membersWith } from './group.ts';
 import { type Pod, sqlAs } from './pod.ts';
@@ -59,13 +64,18 @@ export class DeclaredUsers {
     this.#wanted = wantedFor(spec);
   }
 
+  /** Compares the server's accounts with spec.users once, and repairs nothing. */
+  review(): Promise<AccountsReview> {
+    return this.#members.reviewAccounts(this.#pod.member, ACCESS, this.#wanted, signal());
+  }
+
   /**
    * Compares the server's accounts with spec.users, and repairs them as the reconciler would. Returns the
    * problems that remain.
    */
   async findings(): Promise<readonly AccountFinding[]> {
     for (let round = 0; round < 10; round += 1) {
-      const review = await this.#members.reviewAccounts(this.#pod.member, ACCESS, this.#wanted, signal());
+      const review = await this.review();
       if (review.isRepairDue) await this.#members.setUsers(this.#pod.member, ACCESS, this.#wanted, signal());
       else if (review.isComplete) return review.findings;
     }
