@@ -1,7 +1,8 @@
 /**
  * Tests that the status conditions tell the truth. It runs random edits and faults, drawn from SEED, through
  * the whole operator on a real server. After each one, it tries the accounts and the backup bucket, and
- * compares the results with the conditions. The actions and the checks are in support/status.
+ * compares the results with the conditions: they must name each account that fails, and none that works. The
+ * actions and the checks are in support/status.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -43,6 +43,8 @@ export class Account {
   declared: Set<Grant>;
   /** The grants that the administrator has made by SQL. */
   readonly bySql = new Set<Grant>();
+  /** The grants that the account has through its default role. */
+  readonly byRole = new Set<Grant>();
   /** The declared grants that the administrator has revoked. */
   readonly revoked = new Set<Grant>();
   /**
@@ -53,6 +55,8 @@ export class Account {
   /** The grants of spec.users that the operator cannot apply yet, because their table does not exist. */
   readonly waiting = new Set<Grant>();
   trouble: TroubleName | undefined;
+  /** True while an account of the same name exists for a host from which no client connects. */
+  hasOtherHost = false;
   /** The age of the password in days, which the test sets in `mysql.user`. */
   passwordDays = 0;
   /** The password that the connection Secret has had before the last rotation. */

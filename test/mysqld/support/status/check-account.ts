@@ -9,8 +9,14 @@ import type { Violation } from './steps.ts';
 import { TROUBLES, type Trouble } from './troubles.ts';
 
 export const TABLES = DATABASES.map((database) => `${database}.item`);
-/** The value of `default_password_lifetime`, while the spec has that setting. */
-export const LIFETIME_DAYS = 90;
+/**
+ * The value of `default_password_lifetime`, while the spec has that setting. It is shorter than the longest
+ * warning, so that a warning about a new password is found.
+ */
+export const LIFETIME_DAYS = 7;
+/** Matches the note on an account for another host. It may name a user that works, as it claims no loss. */
+const OTHER_HOST_NOTE =
+  /spec\.users\[\w+\]: MySQL uses \S+ instead of [^.]+\. Other clients are not affected\./;
 
 export const secretOf = ({ name }: Account): string => `${MYSQL}-${name}`;
 
@@ -29,7 +35,8 @@ export async function checkAccount(shop: Shop, account: Account, hasLater: boole
       : [
           ...ofLogin(shop, account, password),
           ...result.flatMap((use) => ofUse(account, use, said)),
-          ...ofFindings(shop, account, hasLater, said),
+          ...ofFindings(shop, account, said),
+          ...ofFalseAlarms(shop, account, { hasLater, uses: result }, said),
         ];
   const isExplained = account.isPending && typeof result !== 'number' && shop.namesBackupLock(shop.degraded);
   return isExplained
@@ -69,7 +76,7 @@ function ofLogin(shop: Shop, account: Account, password: string): string[] {
 function ofUse(account: Account, { privilege, table, works }: Use, said: string): string[] {
   const grants = grantsFor(privilege, table);
   const among = (set: ReadonlySet<Grant>) => grants.filter((grant) => set.has(grant));
-  const declared = among(account.declared.difference(account.revoked));
+  const declared = among(account.declared.difference(account.revoked).union(account.byRole));
   const isDeclared = declared.length > 0;
   const [revoked, bySql] = [among(account.revoked), among(account.bySql)];
   const isNamed = (grant: Grant) => namesGrant(said, grant);
@@ -94,19 +101,39 @@ function namesGrant(said: string, grant: Grant): boolean {
   return said.includes(privilege) && said.replaceAll(/[\\`]/g, '').includes(level.replace('.*', ''));
 }
 
-/**
- * Checks the warnings in the conditions that no failed statement reveals, such as a password that expires
- * soon. It also checks that no condition names a user that works as declared.
- */
-function ofFindings(shop: Shop, account: Account, hasLater: boolean, said: string): string[] {
-  const { declared, waiting, revoked, bySql, optional, passwordDays } = account;
-  if (hasLifetime(shop) && passwordDays > 0)
-    return said.includes('expire') ? [] : ['the password expires within two weeks, and no condition says so'];
-  if (waiting.size > 0 && !said.includes(LATER))
+/** Checks the warnings in the conditions that no failed statement reveals, such as an expiring password. */
+function ofFindings(shop: Shop, account: Account, said: string): string[] {
+  if (isExpiring(shop, account) && !said.includes('expire'))
+    return ['the password expires within a day, and no condition says so'];
+  if (account.waiting.size > 0 && !said.includes(LATER))
     return [`a grant waits for ${LATER}, and no condition says so`];
+  return account.hasOtherHost && !OTHER_HOST_NOTE.test(said)
+    ? ['no note names its account for another host']
+    : [];
+}
+
+const isExpiring = (shop: Shop, { passwordDays }: Account): boolean => hasLifetime(shop) && passwordDays > 0;
+
+/** Checks that no condition names a user that logs in and can use all of its privileges. */
+function ofFalseAlarms(
+  shop: Shop,
+  account: Account,
+  { hasLater, uses }: { readonly hasLater: boolean; readonly uses: readonly Use[] },
+  said: string,
+): string[] {
+  const { declared, revoked, byRole, bySql, optional } = account;
+  // A statement on a table proves a grant on that table, but not a grant on its whole database.
+  const proven = new Set<Grant>(
+    uses.flatMap(({ privilege, table, works }) => (works ? (`${privilege} ON ${table}` as const) : [])),
+  );
   const mayBeNamed =
-    revoked.size > 0 ||
+    isExpiring(shop, account) ||
+    revoked.difference(byRole).difference(proven).size > 0 ||
     (!hasLater && [...declared].some(isOnLater)) ||
     [...bySql, ...optional].some((grant) => grant.endsWith('shop_prod.*') && namesGrant(said, grant));
-  return said && !mayBeNamed ? ['the account works as declared, and a condition names it'] : [];
+  // Only one occurrence of the note is allowed, so that it counts as an alarm if Degraded has it too.
+  const alarms = account.hasOtherHost ? said.replace(OTHER_HOST_NOTE, '') : said;
+  return alarms.includes(`spec.users[${account.name}]`) && !mayBeNamed
+    ? ['the account works as declared, and a condition names it']
+    : [];
 }

@@ -5,7 +5,7 @@
 import { eventually } from '../../../support/eventually.ts';
 import { type Account, type Grant, isOnLater, LATER } from './account.ts';
 import { LIFETIME_DAYS, secretOf, TABLES } from './check-account.ts';
-import { createTable, passwordIn, ROW_PRIVILEGES } from './probe.ts';
+import { createTable, MYSQL, passwordIn, ROW_PRIVILEGES } from './probe.ts';
 import { DATABASES, type Shop } from './shop.ts';
 import { TROUBLES, type Trouble, type TroubleName } from './troubles.ts';
 import type { Users } from './users.ts';
@@ -14,6 +14,14 @@ import type { Users } from './users.ts';
 const MAX_TROUBLED = 2;
 
 const SETTINGS = { partial_revokes: 'ON', default_password_lifetime: `${LIFETIME_DAYS}` } as const;
+
+/** Returns a grant with and without an escaped underscore, because the operator's row may have either. */
+const spellingsOf = (grant: Grant): string[] => [
+  ...new Set([grant, grant.replace('shop_prod.*', '`shop\\_prod`.*')]),
+];
+
+const revokesOf = (grant: Grant, { name }: Account): string[] =>
+  spellingsOf(grant).map((one) => `REVOKE IF EXISTS ${one} FROM ${name}`);
 
 export class Drift {
   readonly #shop: Shop;
@@ -33,7 +41,7 @@ export class Drift {
     await this.#tempt(account);
   }
 
-  /** Backdates a password, so that it has expired or will within two weeks. */
+  /** Backdates a password, so that it has expired or soon will. */
   async agePassword(days: number): Promise<void> {
     const account = await this.untroubled();
     if (!this.#shop.spec.config?.default_password_lifetime) await this.toggle('default_password_lifetime');
@@ -44,14 +52,37 @@ export class Drift {
   /** Revokes a declared privilege. */
   async revoke(): Promise<void> {
     const account = await this.untroubled();
-    const declared = () => [...account.declared].filter((grant) => !isOnLater(grant));
-    if (declared().length === 0) await this.#users.edit(account, { readWrite: [...DATABASES] });
-    const grant = this.#shop.random.pick(declared());
-    // The operator's grant on `shop_prod` may be spelled with or without an escaped underscore.
-    const spellings = new Set([grant, grant.replace('shop_prod.*', '`shop\\_prod`.*')]);
-    const statements = [...spellings].map((one) => `REVOKE IF EXISTS ${one} FROM ${account.name}`);
-    await this.#run(statements, () => account.revoke(grant));
+    const grant = await this.#pickDeclared(account);
+    await this.#run(revokesOf(grant, account), () => account.revoke(grant));
     await this.#tempt(account);
+  }
+
+  /** Moves a declared privilege to a role within the user's default role, and later drops those roles. */
+  async moveToRole(): Promise<void> {
+    const account = await this.untroubled();
+    const grant = await this.#pickDeclared(account);
+    const statements = [
+      'CREATE ROLE staff, clerk',
+      ...spellingsOf(grant).map((one) => `GRANT ${one} TO clerk`),
+      'GRANT clerk TO staff',
+      `GRANT staff TO ${account.name}`,
+      `SET DEFAULT ROLE staff TO ${account.name}`,
+      ...revokesOf(grant, account),
+    ];
+    await this.#runHarmless(statements, () => {
+      account.revoke(grant);
+      account.byRole.add(grant);
+    });
+    await this.#run(['DROP ROLE clerk, staff'], () => account.byRole.clear());
+  }
+
+  /** Creates an account with a user's name for a host from which no client connects, and drops it again. */
+  async addOtherHost(): Promise<void> {
+    const account = await this.untroubled();
+    for (const verb of ['CREATE', 'DROP'])
+      await this.#runHarmless([`${verb} USER ${account.name}@'10.9.8.7'`], () => {
+        account.hasOtherHost = verb === 'CREATE';
+      });
   }
 
   /** Grants a privilege, or revokes one that only SQL has granted. */
@@ -96,6 +127,8 @@ export class Drift {
         const [row] = await shop.sql(`SELECT @@global.${setting} AS value`);
         return Boolean(Number(row?.value)) === !before;
       });
+      // Without a reconcile, the checks could pass before the operator has raised a false alarm.
+      await shop.platform.settle(MYSQL);
     });
   }
 
@@ -135,6 +168,13 @@ export class Drift {
     ])();
   }
 
+  /** Returns a random declared grant of the user, and first declares some if it has none. */
+  async #pickDeclared(account: Account): Promise<Grant> {
+    const declared = () => [...account.declared].filter((grant) => !isOnLater(grant));
+    if (declared().length === 0) await this.#users.edit(account, { readWrite: [...DATABASES] });
+    return this.#shop.random.pick(declared());
+  }
+
   #grant(account: Account, grant: Grant): Promise<void> {
     return this.#run([`GRANT ${grant} TO ${account.name}`], () => account.grant(grant));
   }
@@ -152,6 +192,17 @@ export class Drift {
    */
   #run(statements: readonly string[], follow: () => void): Promise<void> {
     return this.#shop.steps.drift(statements.join('; '), async () => {
+      await this.#shop.sql(...statements);
+      follow();
+    });
+  }
+
+  /**
+   * Like `#run`, for SQL that must raise no alarm. It waits for a reconcile, because the checks would
+   * otherwise pass before the operator has seen the change.
+   */
+  #runHarmless(statements: readonly string[], follow: () => void): Promise<void> {
+    return this.#shop.steps.edit(statements.join('; '), async () => {
       await this.#shop.sql(...statements);
       follow();
     });

@@ -106,7 +106,11 @@ export class Tenant {
     const problems =
       typeof result === 'number' ? [`${name} gets error ${result}`] : wrongUses(name, ACCESS[access], result);
     const { status, message } = this.#ready;
-    if (name !== STAYER || this.#troubles.size === 0) return shop.namesBackupLock(message) ? [] : problems;
+    if (name !== STAYER || this.#troubles.size === 0) {
+      if (problems.length === 0 && message.includes(`spec.users[${name}]`))
+        problems.push(`${name} works as declared, and Ready names it`);
+      return shop.namesBackupLock(message) ? [] : problems;
+    }
     if (problems.length > 0) {
       const words = Array.from(this.#troubles, (one) => (one === 'revoked' ? /SELECT/ : TROUBLES[one].words));
       const isNamed = message.includes(name) && words.some((one) => one.test(message));

@@ -1,4 +1,5 @@
 /** What the owner of the Mysql does with `spec.users`: edits, rotations and rollbacks. */
+import assert from 'node:assert/strict';
 import { Account, LATER, type User } from './account.ts';
 import { checkAccount, secretOf, TABLES } from './check-account.ts';
 import { ACCESS_LEVELS, MYSQL, passwordIn, ROW_PRIVILEGES } from './probe.ts';
@@ -19,6 +20,8 @@ export class Users {
   /** True while the table `LATER` exists. */
   hasLater = false;
   readonly #shop: Shop;
+  /** An account that has left `spec.users` and is still checked. */
+  #former: Account | undefined;
   /** Every version of `spec.users` that was applied. */
   readonly #git: (readonly User[])[] = [];
 
@@ -28,7 +31,8 @@ export class Users {
   }
 
   async check() {
-    const found = await Promise.all(this.accounts.map((one) => checkAccount(this.#shop, one, this.hasLater)));
+    const accounts = this.accounts.concat(this.#former ?? []);
+    const found = await Promise.all(accounts.map((one) => checkAccount(this.#shop, one, this.hasLater)));
     return found.flat();
   }
 
@@ -91,11 +95,13 @@ export class Users {
   }
 
   /** Creates an account by SQL and then declares it, as after a migration. It replaces the last such user. */
-  adopt(): Promise<void> {
-    const { random, steps } = this.#shop;
+  adopt(
+    access = this.#shop.random.pick(['readWrite', 'readOnly'] as const),
+    privilege = this.#shop.random.pick(ROW_PRIVILEGES),
+  ): Promise<void> {
+    const { steps } = this.#shop;
     const name = `legacy${this.#shop.next()}`;
-    const privileges = ['CREATE', random.pick(ROW_PRIVILEGES)];
-    const access = random.pick(['readWrite', 'readOnly'] as const);
+    const privileges = ['CREATE', privilege];
     return steps.edit(
       `grant ${privileges} on shop_prod.* to the new ${name}, and declare it as ${access}`,
       async () => {
@@ -104,11 +110,28 @@ export class Users {
           `GRANT ${privileges} ON shop_prod.* TO ${name}`,
         );
         const account = new Account({ name, [access]: ['shop_prod'] });
-        for (const privilege of privileges) account.grant(`${privilege} ON shop_prod.*`);
+        for (const one of privileges) account.grant(`${one} ON shop_prod.*`);
         this.accounts = [...this.accounts.filter((one) => !one.name.startsWith('legacy')), account];
         this.apply();
       },
     );
+  }
+
+  /** Adopts an account, takes it out of spec.users again, and then revokes a privilege that SQL gave it. */
+  async revokeAfterLeaving(): Promise<void> {
+    const shop = this.#shop;
+    await this.adopt('readOnly', 'DELETE');
+    const former = this.accounts.at(-1) ?? assert.fail();
+    await shop.steps.edit(`take ${former.name} out of spec.users`, () => {
+      [this.accounts, this.#former] = [this.accounts.slice(0, -1), former];
+      this.apply();
+    });
+    const revoke = `REVOKE DELETE ON shop_prod.* FROM ${former.name}`;
+    await shop.steps.drift(revoke, async () => {
+      await shop.sql(revoke);
+      former.revoke('DELETE ON shop_prod.*');
+    });
+    this.#former = undefined;
   }
 
   #drawGrants(): Grants {
