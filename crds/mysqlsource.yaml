@@ -214,7 +214,7 @@ spec:
                 observedSkip: { type: string, description: Internal. The value of the annotation mysql.example.com/skip that this status refers to. }
                 sinkUri: { type: string, description: The URL of the sink. }
                 deadLetterSinkUri: { type: string, description: The URL of the dead-letter sink. }
-                startedAt: { type: string, format: date-time, description: When the source was first seen to have a position. Without spec.startAt, it sends the changes that were committed since. }
+                startedAt: { type: string, format: date-time, description: 'When the source was first seen to have a position. Without spec.startAt, it sends the changes that were committed since.' }
                 lagSeconds: { type: integer, format: int32, description: 'The age of the oldest transaction that is being delivered, rounded down to 0, 10, 30, 60, 300, 900, 3600, 21600 or 86400. Absent while the pod does not read the log.' }
                 warnings:
                   type: array

@@ -238,7 +238,7 @@ sinkUri?: string
  */
 deadLetterSinkUri?: string
 /**
- * When the source was first seen to have a position. Without spec.startAt
+ * When the source was first seen to have a position. Without spec.startAt, it sends the changes that were committed since.
  */
 startedAt?: string
 /**

@@ -162,3 +162,14 @@ describe('the ServiceAccounts', () => {
     assert.deepEqual(used.sort(), there.sort());
   });
 });
+
+test('no key of a CRD lacks its value, as the text after an unquoted comma in a flow mapping does', () => {
+  const keysWithoutValue = (node: unknown): string[] =>
+    Object.entries(typeof node === 'object' && node ? node : {}).flatMap(([key, value]) =>
+      value === null ? key : keysWithoutValue(value),
+    );
+  const crds = globSync(`${import.meta.dirname}/../../crds/*.yaml`);
+  assert.ok(crds.length > 0);
+  assert.deepEqual(keysWithoutValue(crds.map((file) => parse(readFileSync(file, 'utf8')))), []);
+  assert.deepEqual(keysWithoutValue(parse('{ description: One, two }')), ['two']);
+});
