@@ -20,17 +20,17 @@ simulated members, it also logs in to a real server over TLS. Of 100 such sessio
 after each fifth of the reconciles as JSON, and the last anonymous memory divided by the first. This needs Linux.
 
   --reconciles N   (100000)
-  --mysqls N       (20)
+  --mysqls N       (100)
   --help           this text`;
 
 const OPTIONS = {
   reconciles: { type: 'string', default: '100000' },
-  mysqls: { type: 'string', default: '20' },
+  mysqls: { type: 'string', default: '100' },
 } as const;
 
 const STAGES = 5;
 const SAMPLE_MS = 1_000;
-const SENDERS = 4;
+const SENDERS = 24;
 const random = new Random(1);
 
 async function listen(onConnection: (socket: Socket) => void) {
