@@ -14,7 +14,7 @@ interface Written {
   readonly status?: { readonly conditions?: readonly Condition[] };
 }
 
-/** The reasons for which a MysqlDatabase's edit fails as such, and not because of a later change by SQL. */
+/** The reasons with which a MysqlDatabase reports that its edit is refused. */
 const REFUSALS: readonly string[] = ['NameTaken', 'DropRefused', 'Refused'];
 
 export class EveryWrite {
@@ -112,6 +112,7 @@ export class EveryWrite {
         : REFUSALS.includes(ready?.reason ?? '');
     if (!isRefused || this.#readyAt.get(key) !== generation) return;
     this.#readyAt.delete(key);
+    if (this.#shop.steps.isDrifting) return;
     this.#shop.steps.violated({
       what: `${key} was Ready before its edit was refused`,
       message: ready?.message,

@@ -10,6 +10,7 @@ import { BackupLock } from './backup-lock.ts';
 import { LIFETIME_DAYS, TABLES } from './check-account.ts';
 import { Drift } from './drift.ts';
 import { Drops, mysqlAsOwner, tenantAsOwner } from './drops.ts';
+import { EveryWrite } from './every-write.ts';
 import { createTable, MYSQL } from './probe.ts';
 import { type Shop, STORE, TEAM } from './shop.ts';
 import type { Violation } from './steps.ts';
@@ -31,7 +32,7 @@ export async function install(shop: Shop): Promise<Moves> {
     new Archive(shop),
     new BackupLock(shop),
   ];
-  const drift = new Drift(shop, users);
+  const [drift, writes] = [new Drift(shop, users), new EveryWrite(shop)];
   const [own, teams] = [new Drops(shop, mysqlAsOwner(shop)), new Drops(shop, tenantAsOwner(shop))];
   steps.checks.push(...[users, tenant, own, teams].map((part) => () => part.check()), async () =>
     steps.isBlocked || own.isRequested ? [] : checkReady(shop),
@@ -46,6 +47,8 @@ export async function install(shop: Shop): Promise<Moves> {
     edit: [360, () => users.edit()],
     rotate: [120, () => users.rotate()],
     rollBack: [120, () => users.rollBack()],
+    refusedEdit: [24, () => writes.refusedEdit()],
+    refusedTenant: [6, () => writes.refusedTenant()],
     narrowAll: [30, () => users.narrowAll()],
     adopt: [24, () => users.adopt()],
     revokeAfterLeaving: [9, () => users.revokeAfterLeaving()],

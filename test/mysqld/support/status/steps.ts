@@ -31,6 +31,8 @@ export class Steps {
   readonly checks: Check[] = [];
   /** True while the test holds a lock for which the operator has to wait. */
   isBlocked = false;
+  /** True during a step that changes the server by SQL, and so starts no generation. */
+  isDrifting = false;
   readonly #platform: Platform;
   /**
    * The checks that failed in the previous test step. If they keep failing, later steps neither report them
@@ -56,6 +58,7 @@ export class Steps {
 
   /** Makes a change that the operator must notice without an event, and waits until the checks pass. */
   async drift(what: string, change: () => unknown): Promise<void> {
+    this.isDrifting = true;
     await this.begin(what, change);
     let found: readonly Violation[] = [];
     const passes = async () => {
@@ -63,6 +66,7 @@ export class Steps {
       return found.every((one) => this.#known.has(one.what));
     };
     await holdsWithin(NOTICE_SECONDS, passes, RECHECK_MS);
+    this.isDrifting = false;
     this.#record(found);
   }
 
