@@ -1353,9 +1353,18 @@ spec:
                           user: { type: string, description: The name of the user. }
                           cause:
                             type: string
-                            enum: [Dropped, Locked, PasswordChanged, PasswordExpired, PasswordExpiring, Authentication, Shadowed, OtherHost, Revoked, LimitChanged, RepairWaits, TableMissing]
+                            enum: [Dropped, Locked, PasswordChanged, PasswordExpired, PasswordExpiring, Authentication, Shadowed, Revoked, LimitChanged, RepairWaits, TableMissing]
                             description: The kind of the difference.
                           message: { type: string, description: The difference and how to restore access. }
+                    otherHosts:
+                      type: array
+                      description: The users beside whose account there is one for other addresses than the operator's.
+                      items:
+                        type: object
+                        required: [user, message]
+                        properties:
+                          user: { type: string, description: The name of the user. }
+                          message: { type: string, description: The other accounts and the clients that get them. }
                     omitted: { type: integer, description: The number of further findings. }
                     nextExpiry:
                       type: object

@@ -1702,9 +1702,22 @@ user: string
 /**
  * The kind of the difference.
  */
-cause: ("Dropped" | "Locked" | "PasswordChanged" | "PasswordExpired" | "PasswordExpiring" | "Authentication" | "Shadowed" | "OtherHost" | "Revoked" | "LimitChanged" | "RepairWaits" | "TableMissing")
+cause: ("Dropped" | "Locked" | "PasswordChanged" | "PasswordExpired" | "PasswordExpiring" | "Authentication" | "Shadowed" | "Revoked" | "LimitChanged" | "RepairWaits" | "TableMissing")
 /**
  * The difference and how to restore access.
+ */
+message: string
+}[]
+/**
+ * The users beside whose account there is one for other addresses than the operator's.
+ */
+otherHosts?: {
+/**
+ * The name of the user.
+ */
+user: string
+/**
+ * The other accounts and the clients that get them.
  */
 message: string
 }[]

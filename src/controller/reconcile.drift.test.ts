@@ -82,6 +82,8 @@ test('an account for another host is named in the Ready condition, and does not 
   withAccounts(t, stage).review = { findings: [finding('OtherHost')] };
   await stage.converged();
   assert.match(condition(stage, 'Ready'), /^True Healthy: .*OtherHost/);
+  // The CRD of 0.2.0 would refuse this cause among the findings.
+  assert.equal(stage.live('Mysql').status.accounts.findings, undefined);
   assert.equal(condition(stage, 'Degraded'), 'False AsExpected: ');
 });
 

@@ -129,3 +129,28 @@ test('Ready stays True while an edit wakes a sleeping Mysql, but at the earlier 
   );
   assert.equal(Ready.at(-1), 'False Healthy');
 });
+
+test('Ready is not True at the new generation after a wake that was too slow to stay Ready', async (t) => {
+  const sleep = { afterIdle: '1m' };
+  await using stage = await aConvergedStage({ sleep, users: [app] });
+  withRefusals(t, stage);
+  stage.advance(60_000);
+  await stage.converged();
+  await valuesAfter(stage, () => stage.apply({ sleep, users: [app, REFUSED] }), 2);
+  const { Ready = [] } = await valuesAfter(stage, () => stage.advance(180_000));
+  assert.match(`${Ready[0]}`, /^False /);
+  assert.ok(!Ready.some((value) => /^True \w+$/.test(value)), `${Ready}`);
+});
+
+test('a refusal stands through sleep and the next wake, but not while a paused Mysql holds back its correction', async (t) => {
+  const sleep = { afterIdle: '1m' };
+  await using stage = await aConvergedStage({ sleep, users: [app] });
+  withRefusals(t, stage);
+  await valuesAfter(stage, () => stage.apply({ sleep, users: [app, REFUSED] }));
+  const asleep = await valuesAfter(stage, () => stage.advance(60_000));
+  assert.deepEqual([asleep.Ready?.at(-1), asleep.Degraded], ['False Asleep', ['True Refused']]);
+  const awake = await valuesAfter(stage, () => stage.apply({ users: [app, REFUSED] }));
+  assert.deepEqual([awake.Ready?.at(-1), awake.Degraded], ['False Healthy', ['True Refused']]);
+  const paused = await valuesAfter(stage, () => stage.apply({ paused: true, users: [app] }));
+  assert.deepEqual(paused.Degraded, ['False AsExpected']);
+});

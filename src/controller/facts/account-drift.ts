@@ -1,10 +1,12 @@
 /** Derives `status.accounts` from the last comparison of the accounts, and words it for the conditions. */
+
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { fieldOf, presentUsers } from '../../api/spec-users.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import { expiryFinding } from '../../mysql/accounts/account-findings.ts';
 import { MAX_EXPIRY_WARNING_DAYS } from '../../mysql/accounts/grant-table-expressions.ts';
 import type { AccountFinding } from '../../mysql/members-interface.ts';
+import { countWithNoun } from '../../util/count-with-noun.ts';
 import type { Observed, ReviewedAccounts } from '../observe/observed.ts';
 import { sentence } from './format-sentence.ts';
 import { accountsLockOn } from './locks-blocking-user-changes.ts';
@@ -57,7 +59,8 @@ export function accountDriftOf(
   const takesChanges = !readOnly && !paused && primary?.report?.fenced === false && !accountsLockOn(online);
   const isRepairDue = takesChanges && review?.isRepairDue === true;
   const status = accountsStatusOf(observed, review, isRepairDue);
-  const { findings = [], omitted = 0, nextExpiry } = status ?? {};
+  const { omitted = 0, nextExpiry } = status ?? {};
+  const findings = findingsIn(status);
   // A primary's checksum changes when a warning begins, so the comparison then reports the password itself.
   const isWatched = primary !== undefined && !failure;
   const shown = [...findings, ...(isWatched ? [] : expiringUnseen(nextExpiry, findings, at))];
@@ -93,9 +96,9 @@ function accountsStatusOf(
   const last = mysql.status?.accounts;
   if ((names.size === 0 && !review?.findings.length) || !(accounts ?? last)) return undefined;
   const fresh = review?.isComplete ? review : undefined;
-  const { findings: found = [], nextExpiry } = fresh ?? last ?? {};
+  const { nextExpiry } = fresh ?? last ?? {};
   // A repair can also wait for a user that has left the spec, if it has a copy of a revoked privilege.
-  const all = found
+  const all = (fresh?.findings ?? findingsIn(last))
     .filter(({ user, cause }) => (cause === 'RepairWaits' ? !isRepairing : names.has(user)))
     .sort((a, b) => rankOf(a) - rankOf(b));
   const findings = all.slice(0, MAX_FINDINGS);
@@ -103,11 +106,26 @@ function accountsStatusOf(
   const checked = accounts ? !fresh?.isRepairDue && fresh?.checksum : last?.checked;
   return {
     ...(checked && { checked }),
-    ...(findings.length > 0 && { findings }),
+    ...listsOf(findings),
     ...(omitted && { omitted }),
     ...(nextExpiry && names.has(nextExpiry.user) && { nextExpiry }),
   };
 }
+
+/**
+ * Returns the lists of `status.accounts` for these findings. The cause OtherHost has a list of its own,
+ * because the CRD of 0.2.0 would refuse that value, and with it every status after a rollback.
+ */
+function listsOf(all: readonly AccountFinding[]): NonNullable<MysqlStatus['accounts']> {
+  const findings = all.flatMap(({ cause, ...rest }) => (cause === 'OtherHost' ? [] : { cause, ...rest }));
+  const otherHosts = all.flatMap(({ cause, ...rest }) => (cause === 'OtherHost' ? rest : []));
+  return { ...(findings.length > 0 && { findings }), ...(otherHosts.length > 0 && { otherHosts }) };
+}
+
+const findingsIn = ({ findings = [], otherHosts = [] }: MysqlStatus['accounts'] = {}): AccountFinding[] => [
+  ...findings,
+  ...otherHosts.map((note) => ({ ...note, cause: 'OtherHost' as const })),
+];
 
 /**
  * Returns a finding for a password whose warning has begun since the last comparison, as during sleep.
@@ -135,7 +153,9 @@ function describe(findings: readonly AccountFinding[], omitted: number): string 
   return [
     ...sentences,
     ...(rest > 0
-      ? [`There are ${rest} more findings, and status.accounts lists the first ${MAX_FINDINGS}.`]
+      ? [
+          `There ${rest === 1 ? 'is' : 'are'} ${countWithNoun(rest, 'more finding')}, and status.accounts lists the first ${MAX_FINDINGS}.`,
+        ]
       : []),
   ].join(' ');
 }

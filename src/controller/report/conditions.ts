@@ -21,7 +21,12 @@ import { mayHaveServedUnseen } from '../facts/possibly-serving-members.ts';
 import { isCatchingUp, isTakingOver } from '../facts/write-blockers.ts';
 import { writesRejectedConditionOf } from '../facts/writes-rejected-condition.ts';
 import { lagMessage } from '../features/lag/decide.ts';
-import { APPLYING_USERS_MESSAGE, awaitsUsers, isApplyingUsers, readyGeneration } from './pending-users.ts';
+import {
+  APPLYING_USERS_MESSAGE,
+  isApplyingUsers,
+  readyGeneration,
+  standingRefusal,
+} from './pending-users.ts';
 import { waitingPasswords } from './waiting-passwords.ts';
 
 /**
@@ -52,8 +57,7 @@ export function conditions(
     (isToServe && missesMembers(facts)) ||
     (decision.state === 'LockedOut' && previousStatus(facts, 'Degraded') === 'True');
   const isApplying = !refused && isApplyingUsers(facts, decision);
-  // The last refusal stands until the primary has tried again, or each edit would make Degraded flap.
-  const standing = refused || (awaitsUsers(facts) ? previousRefusal(facts) : '');
+  const standing = refused || standingRefusal(facts, decision, previousRefusal(facts));
   const isReady = health === 'ready' && !standing && !isApplying;
   const prefix = isApplying ? `${APPLYING_USERS_MESSAGE} ` : refusalPrefix(standing);
   const drafts: readonly Draft[] = [

@@ -19,8 +19,19 @@ function isPending({ users, spec }: Facts): boolean {
  * True if the primary is about to get the users and databases, so that its refusals are not known yet. A
  * read-only Mysql or a follower gets them only once it accepts writes, and says so in the message of Ready.
  */
-export const awaitsUsers = (facts: Facts): boolean =>
+const awaitsUsers = (facts: Facts): boolean =>
   isPending(facts) && !facts.readOnly && facts.primary?.report !== undefined;
+
+/**
+ * Returns the part of the `previous` refusal that stands until the primary has tried again. Without it, each
+ * edit and each sleep would make Degraded flap, and a sleeping Mysql would be Ready with a refused user.
+ */
+export function standingRefusal(facts: Facts, { state }: Decision, previous: string): string {
+  if (TRAITS[state].holdsSpec) return '';
+  if (awaitsUsers(facts)) return previous;
+  const isUnknown = TRAITS[state].isOfSleep && isPending(facts) && !facts.primary?.report;
+  return (isUnknown && /spec\.(?:users|databases)\[.*/s.exec(previous)?.[0]) || '';
+}
 
 /**
  * True if only the users and databases keep the Mysql from being Ready. A new password in a Secret does not
@@ -41,6 +52,9 @@ export function isApplyingUsers(facts: Facts, { state }: Decision): boolean {
 export function readyGeneration(facts: Facts, { state }: Decision): number {
   const { mysql, sleepRecord } = facts.observed;
   const { generation = 0 } = mysql.metadata;
-  const isBehind = TRAITS[state].isOfSleep && sleepRecord?.generation !== generation && isPending(facts);
-  return (isBehind && conditionOf(mysql.status, 'Ready')?.observedGeneration) || generation;
+  const { status, observedGeneration: before = 0 } = conditionOf(mysql.status, 'Ready') ?? {};
+  // Ready was not True at this generation if the wake has been slow, or if the Mysql was created again.
+  const isNew = state === 'Waking' && !(status === 'True' && before === generation);
+  const isBehind = TRAITS[state].isOfSleep && (isNew || sleepRecord?.generation !== generation);
+  return isBehind && isPending(facts) ? Math.min(before, generation - 1) : generation;
 }
