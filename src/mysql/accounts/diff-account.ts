@@ -42,7 +42,7 @@ export interface AccountToCompare {
   readonly live: AccountState | undefined;
   /** The roles that are active when the account logs in. */
   readonly roles?: readonly Grantee[] | undefined;
-  /** The levels of the due grants whose table does not exist. */
+  /** The tables that do not exist, among those on which the operator is about to grant privileges. */
   readonly missingTables?: ReadonlySet<string>;
 }
 

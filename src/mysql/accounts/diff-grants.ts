@@ -34,7 +34,10 @@ export interface GrantsToCompare {
    */
   readonly due: readonly Grant[];
   readonly recorded: RecordedGrants;
-  /** True to grant a recorded copy again if it is missing, as after an interrupted update. */
+  /**
+   * True to grant a privilege of `recorded.copied`, which the operator copied from a wildcard grant, again if
+   * the account lacks it. That is needed after an interrupted update.
+   */
   readonly copiesAgain: boolean;
   /** The privileges that the grant tables list for the account itself, without those of its roles. */
   readonly held: PrivilegesByLevel;

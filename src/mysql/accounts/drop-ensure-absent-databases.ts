@@ -44,8 +44,8 @@ export class DatabaseDrops {
     for (const field of [...Object.keys(before?.drops ?? {}), ...(this.#wanted.oldDrops ?? [])]) {
       const name = databaseIn(field);
       if (!name) continue;
-      // The drop may have been refused because the database belongs to a tenant. The guard then skips the
-      // update, so that the tenant's database does not count as dropped before.
+      // The drop may have been refused because the database belongs to a MysqlDatabase. The guard then leaves
+      // the counter alone, so that the first drop of that MysqlDatabase needs no `confirmDrop`.
       if (before?.refused?.[field]) await this.#guard('database', name, false, () => this.#raise(name, 1));
       else await this.#raise(name, 1);
     }

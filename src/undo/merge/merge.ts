@@ -21,8 +21,8 @@ export interface Merged {
   /** The tables in which the merged parts have changes. */
   readonly tables: readonly WorkingTables[];
   /**
-   * For each of those tables, the highest ROW among the rows that are read FOR UPDATE if the merge takes
-   * locks. Rows with a higher ROW were copied afterwards to check constraints, and are read FOR SHARE.
+   * For each of `tables`, the number of the last row in its working copy that is read FOR UPDATE if the merge
+   * takes locks. Rows with a higher number were copied later to check constraints, and are read FOR SHARE.
    */
   readonly lastExclusiveRows: ReadonlyMap<WorkingTables, number>;
   /**
