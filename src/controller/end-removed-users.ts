@@ -5,7 +5,7 @@ import type { RefusedEntries } from '../mysql/members-interface.ts';
 import type { Tenants } from '../mysql/tenants/tenants-interface.ts';
 import { messageOf } from '../util/error-message.ts';
 import type { Facts } from './facts/facts.ts';
-import { accountsLockOn } from './facts/locks-blocking-user-changes.ts';
+import { accountsLockOn, describeWait } from './facts/locks-blocking-user-changes.ts';
 import { isTakingOver } from './facts/write-blockers.ts';
 
 export interface RemovedUsersResult {
@@ -48,8 +48,10 @@ export async function endRemovedUsers(
         member && report && port.endSessionsOf(member, access, names, signal).catch(failed),
     ),
   );
-  const isLocked = accountsLockOn(online) !== undefined;
-  const cause = isLocked ? 'its account cannot be changed during the lock' : 'the Mysql takes no changes now';
+  const lock = accountsLockOn(online);
+  const isLocked = lock !== undefined;
+  // This message replaces the one that the user's field has about the lock, so it names the holder too.
+  const cause = lock ? describeWait(lock) : 'the Mysql takes no changes now';
   const mustWait = isLocked || readOnly || spec.paused || primary.blocker;
   const waiting = removed.filter(({ canLogIn }) => canLogIn && mustWait);
   return {
