@@ -25,6 +25,7 @@ import { requires } from '../../support/requires.ts';
 import { ACCESS, answers, Machine, membersOf, stateOf } from '../support/group.ts';
 import { atLeast, INSTALLED, noMysqld, without } from '../support/installation.ts';
 import type { Pod } from '../support/pod.ts';
+import { SmallVolume } from '../support/small-volume.ts';
 
 const { signal } = new AbortController();
 const skip = noMysqld || without('error log as a table', '8.0.22');
@@ -91,9 +92,8 @@ describe('writes', { skip, concurrency: 2 }, () => {
       cleanup.defer(() => void execFileSync('umount', ['--lazy', path]));
     };
     before(async () => {
-      pod = await cleanup.use(await Machine.create()).pod(0);
-      await pod.prepare();
-      mount(at(''), 'size=256m');
+      pod = await cleanup.use(await Machine.create()).prepared(0);
+      cleanup.use(new SmallVolume(join(pod.folder, 'volume'), 256));
       session = await startGroup(pod);
     });
     after(() => cleanup.disposeAsync());

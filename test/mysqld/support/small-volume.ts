@@ -1,6 +1,6 @@
 /** Gives a pod's volume a real size limit by mounting a tmpfs on it. */
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, renameSync, rmSync, statfsSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, renameSync, rmSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -17,7 +17,8 @@ export class SmallVolume implements Disposable {
     try {
       mkdirSync(path);
       execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${mib}m`, 'tmpfs', path], { stdio: 'pipe' });
-      cpSync(content, path, { recursive: true });
+      // Fill the holes of sparse files, because mysqld aborts if a write into one finds the volume full.
+      execFileSync('cp', ['-RT', '--preserve=mode', '--sparse=never', content, path]);
     } finally {
       rmSync(content, { recursive: true });
     }
