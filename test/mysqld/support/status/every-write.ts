@@ -39,8 +39,10 @@ export class EveryWrite {
     const { users = [], databases = [] } = spec;
     const grants = [{ privileges: ['PROCESS'], level: 'orders.*' }];
     const changed = random.pick(users);
+    // The user keeps its other grants. One that left the spec and returned would be granted anew.
+    const widened = { ...changed, grants: [...(changed.grants ?? []), ...grants] };
     const refused = random.pick([
-      { users: users.map((user) => (user === changed ? { ...user, grants } : user)) },
+      { users: users.map((user) => (user === changed ? widened : user)) },
       { users: [...users, { name: `new${this.#shop.next()}`, grants }] },
       { databases: [...databases, { name: 'odd', characterSet: 'nonesuch' }] },
     ]);
