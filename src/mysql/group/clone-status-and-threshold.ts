@@ -69,18 +69,26 @@ export const failedCloneWithDataIntact = ({
     : { failedClone: { secondsAgo: failedSecondsAgo, why: failure } };
 
 /**
+ * The numbers of missing transactions from which a joiner clones. A member without data clones sooner: it has
+ * nothing to lose, and a replay of the whole history takes longer and more memory than a copy of its result.
+ */
+const THRESHOLD = { withData: 100_000, empty: 10_000 } as const;
+
+/**
  * Returns group_replication_clone_threshold for a joining member: the number of missing transactions from
  * which it clones instead of replaying the binary log. It is 1 if any missing transaction was committed
  * without Group Replication. Such a transaction may write to a table without a primary key, which the joiner
  * would refuse to apply.
  */
 export function cloneThreshold(joiner: string, group: string, groupName: string): number {
-  const missing = withoutMarkers(subtract(parseGtidSet(group), parseGtidSet(joiner)));
+  const own = parseGtidSet(joiner);
+  const missing = withoutMarkers(subtract(parseGtidSet(group), own));
   // In a follower, foreign GTIDs are those of its source. They need no clone, because a follower always runs
   // Group Replication, which has accepted them. An undo writes only to tables with a key.
   const isOfGroup = (source: string) =>
     isFollowerGroup(groupName) || source.startsWith(groupName) || isUndoUuid(source);
-  return [...missing.keys()].every(isOfGroup) ? 100_000 : 1;
+  if (![...missing.keys()].every(isOfGroup)) return 1;
+  return count(own) === 0 ? THRESHOLD.empty : THRESHOLD.withData;
 }
 
 interface Donor {
