@@ -125,6 +125,7 @@ export const EXCLUDED_FILES: readonly Exclusion[] = [
       'test/e2e/upgrade/mixed.test.ts',
       'test/e2e/upgrade/modes.test.ts',
       'test/e2e/upgrade/pooler.test.ts',
+      'test/e2e/upgrade/source.test.ts',
       'test/e2e/upgrade/upgrade.test.ts',
       'test/e2e/upgrade/volumes.test.ts',
     ],
