@@ -3,7 +3,7 @@ import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import type { Members } from '../../../src/mysql/members-interface.ts';
-import { nodeOptions } from '../../support/node-options.ts';
+import { variablesOf } from '../../support/node-options.ts';
 import type { Measured } from './function.ts';
 import { answer, type Call } from './members.ts';
 import type { RealServer } from './real-sessions.ts';
@@ -26,7 +26,8 @@ export async function startProcess(
   const args = real ? [api, JSON.stringify(real)] : [api];
   const child = fork(fileURLToPath(new URL('function.ts', import.meta.url)), args, {
     serialization: 'advanced',
-    execArgv: ['--expose-gc', ...nodeOptions('reconcile').split(' ')],
+    execArgv: ['--expose-gc'],
+    env: { ...process.env, ...variablesOf('reconcile') },
   });
   const ended = once(child, 'exit').then(([code, signal]) => {
     throw new Error(`the function's process ended with ${code ?? signal}`);
