@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { parse } from 'yaml';
-import { atLeast, noMysqld, without } from '../mysqld/support/installation.ts';
+import { noMysqld, without } from '../mysqld/support/installation.ts';
 import { eventuallyPasses } from '../support/eventually.ts';
 import { DATABASES, testApplications } from './applications.ts';
 import { sql } from './database.ts';
@@ -42,14 +42,10 @@ describe('on three members', { skip: noMysqld }, () => {
     assert.deepEqual(rows, Array(2).fill({ author_id: 1, book_id: 2 }));
   });
 
-  test('on a MySQL 9.7 group, an UPDATE of a table fails with error 3098 while a table whose foreign key refers to it has no primary key', {
-    skip: !atLeast('9.7.0') && 'before MySQL 9.7',
-  }, async () => {
-    const update = 'UPDATE parent SET seen = 1';
-    await owner('CREATE TABLE parent (id INT PRIMARY KEY, seen INT)');
+  test('a new group accepts an UPDATE of a table to which a table without a primary key refers', async () => {
+    await owner('CREATE TABLE parent (id INT PRIMARY KEY, seen INT)', 'INSERT INTO parent VALUES (1, 0)');
     await owner('CREATE TABLE child (id INT NOT NULL, FOREIGN KEY (id) REFERENCES parent (id))');
-    await assert.rejects(owner(update), { errno: 3098 });
-    await owner('ALTER TABLE child ADD PRIMARY KEY (id)', update);
+    assert.deepEqual(await owner('UPDATE parent SET seen = 1', 'SELECT seen FROM parent'), [{ seen: 1 }]);
   });
 
   test('a group accepts inserts into a table with only a NOT NULL unique key, and into a temporary table without a key', async () => {

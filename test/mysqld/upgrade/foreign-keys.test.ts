@@ -81,7 +81,14 @@ describe('a Mysql whose data have run with the foreign keys of the SQL layer', {
     assert.equal(status.crashes, undefined);
   });
 
-  test('after that edit, a REPLACE leaves all members with the same rows', async () => {
+  test('an UPDATE fails with error 3098 while a table that refers to its table has no primary key', async () => {
+    const update = 'UPDATE app.p SET v = 0 WHERE id = 0';
+    await first.sql('CREATE TABLE app.keyless (p INT NOT NULL, FOREIGN KEY (p) REFERENCES app.p (id))');
+    await assert.rejects(first.sql(update), { errno: 3098 });
+    await first.sql('ALTER TABLE app.keyless ADD PRIMARY KEY (p)', update, 'DROP TABLE app.keyless');
+  });
+
+  test('after the edit that the status names, a REPLACE leaves all members with the same rows', async () => {
     for (const pod of [added, first]) {
       await pod.configure(ON);
       await restart(pod);
