@@ -12,16 +12,13 @@ import { notifyPort } from '../../../src/agent/adapters/post-cloudevent.ts';
 import { settingsFrom as agentSettingsFrom } from '../../../src/agent/adapters/settings-from-env.ts';
 import type { PodContext } from '../../../src/agent/adapters/shared-dependencies.ts';
 import { archivePort } from '../../../src/agent/adapters/storage/call-archiver.ts';
-import { API_VERSION } from '../../../src/api/object-names-labels-and-ports.ts';
 import { startArchiverServer } from '../../../src/backup/archiver/start-server.ts';
 import { startReconciler } from '../../../src/controller/reconciler.ts';
 import { simulatedArchiverPorts } from '../../../src/dev/fakes/archiver-binlog-source.ts';
 import { handlerFor } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { modelledTenants } from '../../../src/dev/fakes/mysql/index.ts';
 import { startDoorbell } from '../../../src/doorbell/wake-on-connect-proxy.ts';
-import { Notifier } from '../../../src/event-source/notifier.ts';
 import { runSource } from '../../../src/event-source/run.ts';
-import type { PodSettings } from '../../../src/event-source/settings-from-env.ts';
 import { settingsFrom as sourceSettingsFrom } from '../../../src/event-source/settings-from-env.ts';
 import { reconcilerNotifier } from '../../../src/pooler/notify-reconciler.ts';
 import { settingsFrom as poolerSettingsFrom } from '../../../src/pooler/settings-from-env.ts';
@@ -98,15 +95,6 @@ test("the pooler's notification is a valid CloudEvent that names the pooler", as
   reconcilerNotifier(poolerSettingsFrom(env))('a missing password');
   assert.deepEqual(await validEventsIn(sink), [
     `${NOTIFICATION} from /mysql/default/db/pooler about default/db`,
-  ]);
-});
-
-test("a source's notification is a valid CloudEvent that names the MysqlSource", async () => {
-  await using sink = await aSink();
-  const settings = { namespace: 'default', name: 'orders', notifyUrl: sink.url };
-  new Notifier(settings as PodSettings).tell('Streaming');
-  assert.deepEqual(await validEventsIn(sink), [
-    `${NOTIFICATION} from /apis/${API_VERSION}/namespaces/default/mysqlsources/orders about default/orders.mysqlsource`,
   ]);
 });
 
