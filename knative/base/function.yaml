@@ -37,7 +37,7 @@ spec:
             # below the memory limit, because V8 lets its heap grow until an option stops it
             - name: NODE_OPTIONS
               value: --max-old-space-size=160 --max-semi-space-size=8
-            # glibc then frees the 32 KiB blocks of V8's compilers at once, instead of keeping them for each thread
+            # This makes glibc return the 32 KiB blocks of V8's compilers to the system as soon as they are freed.
             - name: MALLOC_MMAP_THRESHOLD_
               value: '32768'
             # an elected primary moves the role labels itself, so that a failover does not wait for the reconciler

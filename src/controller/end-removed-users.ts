@@ -50,7 +50,8 @@ export async function endRemovedUsers(
   );
   const lock = accountsLockOn(online);
   const isLocked = lock !== undefined;
-  // This message replaces the one that the user's field has about the lock, so it names the holder too.
+  // Name the session that holds the lock. The status has one message for each entry of spec.users, so this
+  // message replaces the one in which `userLocksOf` names that session.
   const cause = lock ? describeWait(lock) : 'the Mysql takes no changes now';
   const mustWait = isLocked || readOnly || spec.paused || primary.blocker;
   const waiting = removed.filter(({ canLogIn }) => canLogIn && mustWait);

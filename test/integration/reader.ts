@@ -135,7 +135,7 @@ export async function aReader(
   const apply = async () => {
     const documents = Array.from(manifests.values(), (mysql) => JSON.stringify(mysql));
     writeFileSync(join(folder, 'mysqls.json'), documents.join('\n'));
-    // A page may apply the file of shop itself.
+    // Write shop.yaml too, because the docs' commands may run `kubectl apply -f shop.yaml`.
     writeFileSync(join(folder, 'shop.yaml'), JSON.stringify(manifests.get(shop.name)));
     await type('kubectl apply -f mysqls.json');
     await rest();

@@ -44,8 +44,9 @@ export class DatabaseDrops {
     for (const field of [...Object.keys(before?.drops ?? {}), ...(this.#wanted.oldDrops ?? [])]) {
       const name = databaseIn(field);
       if (!name) continue;
-      // The drop may have been refused because the database belongs to a MysqlDatabase. The guard then leaves
-      // the counter alone, so that the first drop of that MysqlDatabase needs no `confirmDrop`.
+      // A drop in spec.databases may have been refused because the database belongs to a MysqlDatabase.
+      // `#guard` then skips raising the drop counter, so that the first drop through that MysqlDatabase needs
+      // no `confirmDrop`.
       if (before?.refused?.[field]) await this.#guard('database', name, false, () => this.#raise(name, 1));
       else await this.#raise(name, 1);
     }

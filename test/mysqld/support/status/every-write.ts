@@ -39,7 +39,8 @@ export class EveryWrite {
     const { users = [], databases = [] } = spec;
     const grants = [{ privileges: ['PROCESS'], level: 'orders.*' }];
     const changed = random.pick(users);
-    // The user keeps its other grants. One that left the spec and returned would be granted anew.
+    // Keep the user's other grants. If a grant left spec.users and returned, the operator would grant it
+    // again, even where the administrator has revoked it by SQL.
     const widened = { ...changed, grants: [...(changed.grants ?? []), ...grants] };
     const refused = random.pick([
       { users: users.map((user) => (user === changed ? widened : user)) },
