@@ -12,6 +12,7 @@ import {
   type RunningContainer,
   type Sample,
 } from '../workload/soak-oracles.ts';
+import { finishComparison } from './endurance-comparison.ts';
 import { FOR_SOURCES, streamTransfers } from './endurance-events.ts';
 import { checkPrices, createPrices, undoMistake } from './endurance-mistake.ts';
 import { drawPairs, goneIn, type Pair, SIZE } from './pairs/pair.ts';
@@ -58,6 +59,7 @@ export async function playEndurance(options: Omit<Options, 'isPooled' | 'rounds'
       playRounds(workload, ledger, schedule(), tell).finally(() => ended.abort()),
       recordSamples(workload, ended.signal, tell),
     ]);
+    const ofComparison = await finishComparison(at, tell);
     await checkPrices(at, podsOf('m', SIZE));
     const { acknowledged, repeated } = await events.check();
     const memory = growthIn(
@@ -70,6 +72,7 @@ export async function playEndurance(options: Omit<Options, 'isPooled' | 'rounds'
     ];
     const failures = [
       ...rounds.flatMap((round) => round.failures),
+      ...ofComparison,
       ...noGrowth(memory),
       ...noRestart(undisturbed(samples)),
       ...new Set(samples.flatMap(({ oomKilled = [] }) => oomKilled.map((name) => `${name} was OOM-killed`))),
