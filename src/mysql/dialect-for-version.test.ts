@@ -48,15 +48,21 @@ const SOURCE =
   "CHANGE REPLICATION SOURCE TO SOURCE_USER = 'u', SOURCE_PASSWORD = 'p' FOR CHANNEL 'group_replication_recovery'";
 const MASTER =
   "CHANGE MASTER TO MASTER_USER = 'u', MASTER_PASSWORD = 'p' FOR CHANNEL 'group_replication_recovery'";
-const ERROR = "(PRIO = 'Error' AND SUBSYSTEM = 'Repl' OR ERROR_CODE = 'MY-011682')";
+const ERROR =
+  "(PRIO = 'Error' AND SUBSYSTEM = 'Repl' AND ERROR_CODE NOT IN ('MY-011541', 'MY-011542', 'MY-011543'," +
+  " 'MY-011608', 'MY-011615', 'MY-010207') OR ERROR_CODE = 'MY-011682')";
 const REFUSAL =
   'SELECT e.DATA AS message, starts.times, UNIX_TIMESTAMP() - UNIX_TIMESTAMP(starts.latest) AS ago FROM' +
   ' performance_schema.error_log e JOIN (SELECT MAX(LOGGED) AS latest, MAX(IF(LOGGED <= failed, LOGGED,' +
-  ' NULL)) AS refused, SUM(LOGGED <= failed AND (online IS NULL OR LOGGED > online)) AS times FROM' +
+  ' NULL)) AS refused, MAX(online) AS online, MAX(quit) AS quit,' +
+  ' SUM(LOGGED <= failed AND (online IS NULL OR LOGGED > online)) AS times FROM' +
   ` performance_schema.error_log JOIN (SELECT MAX(IF(${ERROR}, LOGGED,` +
-  " NULL)) AS failed, MAX(IF(ERROR_CODE = 'MY-011490', LOGGED, NULL)) AS online FROM" +
+  " NULL)) AS failed, MAX(IF(ERROR_CODE = 'MY-011490', LOGGED, NULL)) AS online," +
+  " MAX(IF(ERROR_CODE = 'MY-011712', LOGGED, NULL)) AS quit FROM" +
   " performance_schema.error_log) ends WHERE ERROR_CODE IN ('MY-013587', 'MY-011682')) starts WHERE" +
-  ` ${ERROR} AND e.LOGGED >= starts.refused ORDER BY e.LOGGED LIMIT 1`;
+  ` ${ERROR} AND IF(online > refused, quit > online AND e.LOGGED >= quit - INTERVAL 5 SECOND` +
+  " AND ERROR_CODE NOT IN ('MY-013780', 'MY-013781', 'MY-011735'), e.LOGGED >= refused)" +
+  ' ORDER BY e.LOGGED LIMIT 1';
 const COUNTED =
   "SELECT 'could not start replication: the log of its container tells why' AS message, SUM_ERRORS AS times," +
   ' UNIX_TIMESTAMP() - UNIX_TIMESTAMP(LAST_SEEN) AS ago FROM performance_schema.events_statements_summary_by_digest' +

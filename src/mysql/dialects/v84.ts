@@ -10,11 +10,32 @@ const LOG = 'performance_schema.error_log';
  * this reason logs only this warning, so the entry counts both as a start and as its error.
  */
 const COMMIT_ORDER_WARNING = "'MY-011682'";
-const ERROR = `(PRIO = 'Error' AND SUBSYSTEM = 'Repl' OR ERROR_CODE = ${COMMIT_ORDER_WARNING})`;
+/**
+ * The error log codes of a client's transaction that was refused, which say nothing about the member: for a
+ * table's engine, key or cascade, for its size, and the two that follow any failed commit.
+ */
+const REFUSED_WRITES = "'MY-011541', 'MY-011542', 'MY-011543', 'MY-011608', 'MY-011615', 'MY-010207'";
+const ERROR =
+  `(PRIO = 'Error' AND SUBSYSTEM = 'Repl' AND ERROR_CODE NOT IN (${REFUSED_WRITES})` +
+  ` OR ERROR_CODE = ${COMMIT_ORDER_WARNING})`;
 /** Matches the error log entries that mark a start, chiefly "Plugin 'group_replication' is starting". */
 const START = `ERROR_CODE IN ('MY-013587', ${COMMIT_ORDER_WARNING})`;
 /** Matches the error log entry "This server was declared online within the replication group". */
 const ONLINE = "ERROR_CODE = 'MY-011490'";
+/**
+ * Matches the error log entry "The server was automatically set into read only mode after an error was
+ * detected". A member logs it when an error makes it leave its group, just after the error itself.
+ */
+const LEFT_GROUP = "ERROR_CODE = 'MY-011712'";
+/** The error log codes of failed connections, which a member repeats for as long as a peer is down. */
+const NO_CONNECTION = "'MY-013780', 'MY-013781', 'MY-011735'";
+/**
+ * Matches the errors that may explain why a member is not ONLINE. If its last start succeeded, only those
+ * with which it has left the group since then count, because it has survived the earlier ones.
+ */
+const EXPLAINS =
+  'IF(online > refused, quit > online AND e.LOGGED >= quit - INTERVAL 5 SECOND' +
+  ` AND ERROR_CODE NOT IN (${NO_CONNECTION}), e.LOGGED >= refused)`;
 /**
  * The query for failed starts of Group Replication. It counts only the starts up to the last error, because a
  * later one may still be in progress.
@@ -22,9 +43,11 @@ const ONLINE = "ERROR_CODE = 'MY-011490'";
 const FAILED_STARTS =
   'SELECT e.DATA AS message, starts.times, UNIX_TIMESTAMP() - UNIX_TIMESTAMP(starts.latest) AS ago' +
   ` FROM ${LOG} e JOIN (SELECT MAX(LOGGED) AS latest, MAX(IF(LOGGED <= failed, LOGGED, NULL)) AS refused,` +
+  ' MAX(online) AS online, MAX(quit) AS quit,' +
   ` SUM(LOGGED <= failed AND (online IS NULL OR LOGGED > online)) AS times FROM ${LOG}` +
-  ` JOIN (SELECT MAX(IF(${ERROR}, LOGGED, NULL)) AS failed, MAX(IF(${ONLINE}, LOGGED, NULL)) AS online FROM ${LOG}) ends` +
-  ` WHERE ${START}) starts WHERE ${ERROR} AND e.LOGGED >= starts.refused ORDER BY e.LOGGED LIMIT 1`;
+  ` JOIN (SELECT MAX(IF(${ERROR}, LOGGED, NULL)) AS failed, MAX(IF(${ONLINE}, LOGGED, NULL)) AS online,` +
+  ` MAX(IF(${LEFT_GROUP}, LOGGED, NULL)) AS quit FROM ${LOG}) ends` +
+  ` WHERE ${START}) starts WHERE ${ERROR} AND ${EXPLAINS} ORDER BY e.LOGGED LIMIT 1`;
 
 /** The dialect of the long-term release 8.4. It uses nothing that MySQL 9.x has removed. */
 export const v84: Dialect = {
