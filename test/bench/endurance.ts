@@ -59,6 +59,8 @@ export async function playEndurance(options: Omit<Options, 'isPooled' | 'rounds'
       playRounds(workload, ledger, schedule(), tell).finally(() => ended.abort()),
       recordSamples(workload, ended.signal, tell),
     ]);
+    // The jobs' DDL waits for careless readers on the secondaries, which then lag too much to be compared.
+    await workload.application.call('stopJobs');
     const ofComparison = await finishComparison(at, tell);
     await checkPrices(at, podsOf('m', SIZE));
     const { acknowledged, repeated } = await events.check();
@@ -82,12 +84,14 @@ export async function playEndurance(options: Omit<Options, 'isPooled' | 'rounds'
 }
 
 /**
- * Gives one id to the successive containers of a member's agent, and one to those of the source. Faults
- * replace them too often for the memory growth of a single container to be measured.
+ * Gives one id to the successive containers of the source, and one to the agents of each role. Faults replace
+ * them too often for the growth of a single container to be measured. The agents are not joined by pod,
+ * because the primary's needs a third more memory, so that a failover would look like growth.
  */
 function joined(one: RunningContainer): RunningContainer {
   if (one.program === 'source') return { ...one, id: 'source' };
-  return one.program === 'agent' ? { ...one, id: one.pod } : one;
+  const pod = one.role === 'primary' ? 'the primary' : 'the secondaries';
+  return one.program === 'agent' ? { ...one, id: pod, pod } : one;
 }
 
 const undisturbed = (samples: readonly Sample[]): Sample[] =>

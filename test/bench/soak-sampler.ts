@@ -6,6 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import {
   AGENT_CONTAINER,
+  LABEL,
   POOLER_CONTAINER,
   SERVER_CONTAINER,
 } from '../../src/api/object-names-labels-and-ports.ts';
@@ -40,7 +41,8 @@ function containersOf({ metadata, status }: Pod, memoryOf: MemoryLookup): Runnin
     const program = PROGRAMS[name];
     if (!program || !id || !state?.running) return [];
     const bytes = memoryOf(namespace, pod, name)?.rssBytes;
-    return [{ program, pod, id, restarts: restartCount, anonymousMiB: bytes ? bytes / 2 ** 20 : undefined }];
+    const anonymousMiB = bytes ? bytes / 2 ** 20 : undefined;
+    return [{ program, pod, role: metadata?.labels?.[LABEL.role], id, restarts: restartCount, anonymousMiB }];
   });
 }
 

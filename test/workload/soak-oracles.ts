@@ -24,6 +24,8 @@ const PERMANENT: readonly Program[] = ['agent', 'pooler', 'watcher'];
 export interface RunningContainer {
   readonly program: Program;
   readonly pod: string;
+  /** The role label of a member's pod. */
+  readonly role?: string | undefined;
   readonly id: string;
   readonly restarts: number;
   /** The container's anonymous memory, or undefined until the kubelet has measured it. */
