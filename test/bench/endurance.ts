@@ -59,7 +59,8 @@ export async function playEndurance(options: Omit<Options, 'isPooled' | 'rounds'
       playRounds(workload, ledger, schedule(), tell).finally(() => ended.abort()),
       recordSamples(workload, ended.signal, tell),
     ]);
-    // The jobs' DDL waits for careless readers on the secondaries, which then lag too much to be compared.
+    // Stop the application's jobs, because their DDL waits for metadata locks on the secondaries. The replica
+    // lag would then exceed the limit of the row comparison.
     await workload.application.call('stopJobs');
     const ofComparison = await finishComparison(at, tell);
     await checkPrices(at, podsOf('m', SIZE));

@@ -11,8 +11,9 @@ const LOG = 'performance_schema.error_log';
  */
 const COMMIT_ORDER_WARNING = "'MY-011682'";
 /**
- * The error log codes of a client's transaction that was refused, which say nothing about the member: for a
- * table's engine, key or cascade, for its size, and the two that follow any failed commit.
+ * Group Replication logs these error codes when it refuses a client's transaction, so they say nothing about
+ * the member's health. In order, they mean a table that is not InnoDB, a missing primary key, a cascading
+ * foreign key, an oversized transaction, an interrupted certification, and a failed commit hook.
  */
 const REFUSED_WRITES = "'MY-011541', 'MY-011542', 'MY-011543', 'MY-011608', 'MY-011615', 'MY-010207'";
 const ERROR =
@@ -27,11 +28,15 @@ const ONLINE = "ERROR_CODE = 'MY-011490'";
  * detected". A member logs it when an error makes it leave its group, just after the error itself.
  */
 const LEFT_GROUP = "ERROR_CODE = 'MY-011712'";
-/** The error log codes of failed connections, which a member repeats for as long as a peer is down. */
+/**
+ * Group Replication logs these error codes when it cannot connect to another member. It repeats them for as
+ * long as that member is down, so they would hide the error that made this member leave the group.
+ */
 const NO_CONNECTION = "'MY-013780', 'MY-013781', 'MY-011735'";
 /**
- * Matches the errors that may explain why a member is not ONLINE. If its last start succeeded, only those
- * with which it has left the group since then count, because it has survived the earlier ones.
+ * This condition of FAILED_STARTS selects the errors that may explain why a member is not ONLINE. If the
+ * member became ONLINE after it started Group Replication, the errors count only from five seconds before it
+ * left the group, because it survived the earlier ones. Otherwise they count from that start.
  */
 const EXPLAINS =
   'IF(online > refused, quit > online AND e.LOGGED >= quit - INTERVAL 5 SECOND' +

@@ -10,7 +10,7 @@ import { answerOf } from '../support/tables.ts';
 
 const skip = noMysqld || without('performance_schema.error_log', '8.0.22');
 
-/** The error log codes of a member that reaches no majority, and of one that leaves its group by an error. */
+/** A member logs these codes when it cannot reach a majority, and when an error makes it leave its group. */
 const [LOST_MAJORITY, LEFT_GROUP] = ['MY-011496', 'MY-011712'];
 const logs = (pod: Pod, code: string) =>
   eventually(`${pod.member.name} logs ${code}`, 60, async () => pod.log.includes(code));
