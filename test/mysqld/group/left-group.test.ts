@@ -50,6 +50,10 @@ test('a member that has left its group reports the error that made it leave, and
     'SET GLOBAL group_replication_autorejoin_tries = 0',
   );
   await secondary.kill();
-  await logs(primary, LEFT_GROUP);
+  // The client keeps writing, so that refused writes are also among the last errors before the member leaves.
+  await eventually('the primary leaves its group', 60, async () => {
+    await assert.rejects(primary.sql('INSERT INTO app.keyless VALUES (1)'));
+    return primary.log.includes(LEFT_GROUP);
+  });
   assert.match((await answerOf(primary)).trouble, /majority/);
 });
