@@ -53,7 +53,7 @@ export const ON_9_7 = [
   'test/mysqld/upgrade/own-scripts.test.ts',
 ];
 
-/** The integration tests without real-time deadlines, which can run at low priority beside the e2e tests. */
+/** The integration tests without real-time deadlines, which can run at low priority beside other tests. */
 export const UNTIMED = [
   'test/gitops/health.test.ts',
   'test/integration/agent-memory.test.ts',
