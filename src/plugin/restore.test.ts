@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { inFuture, noBackups, tooEarly } from '../backup/restore/recovery-target-errors.ts';
+import {
+  inFuture,
+  noBackups,
+  noSuchTransaction,
+  tooEarly,
+} from '../backup/restore/recovery-target-errors.ts';
 import { whyRestoreIsStuck } from './restore.ts';
 
 const BACKUP = { name: 'first', time: '2026-12-01T03:00:00Z' };
@@ -13,7 +18,12 @@ function verdictAfter({ message }: Error): string | undefined {
 }
 
 test('kubectl mysql restore stops waiting after the first attempt that cannot reach the recovery target', () => {
-  for (const error of [tooEarly({ until: 0 }, 'backups', BACKUP, BACKUP), inFuture(2e15, new Date(0))])
+  const mistyped = noSuchTransaction('3e11fa47-71ca-11e1-9e33-c80aa9429562:23', BACKUP, { have: new Map() });
+  for (const error of [
+    tooEarly({ until: 0 }, 'backups', BACKUP, BACKUP),
+    inFuture(2e15, new Date(0)),
+    mistyped,
+  ])
     assert.equal(verdictAfter(error), error.message);
 });
 

@@ -18,9 +18,11 @@ const STUCK: ReadonlySet<string> = new Set(['Restoring', 'Invalid', 'NameConflic
 
 /**
  * Matches the message of Ready after an attempt that could not reach the recovery target. Only those errors
- * quote the target's value (backup/restore/recovery-target-errors.ts), and each retry would repeat them.
+ * quote the target's value or ask to correct it (backup/restore/recovery-target-errors.ts), and each retry
+ * would repeat them.
  */
-const UNREACHABLE_TARGET = /has not succeeded yet: (.*spec\.restore\.(?:targetTime|beforeGtid) \(.*)/s;
+const UNREACHABLE_TARGET =
+  /has not succeeded yet: (.*(?:spec\.restore\.(?:targetTime|beforeGtid) \(|correct spec\.restore\.beforeGtid).*)/s;
 
 /** Returns why the restore cannot finish until the user acts, or undefined if it may still succeed. */
 export function whyRestoreIsStuck(status: Mysql['status']): string | undefined {

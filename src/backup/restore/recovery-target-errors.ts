@@ -95,7 +95,7 @@ export const notInLog = (cutoff: Cutoff, { name }: Backup, unsafe: UnsafeTransac
       `You can choose a time from the next backup on, if there is one; or do without those rows: set spec.restore.allowMissingRows; or do without all later writes: set spec.restore.beforeGtid to ${unsafe.gtid}`,
   );
 
-export const noSuchTransaction = (gtid: string, { name }: Backup, { have }: Chain): Permanent =>
+export const noSuchTransaction = (gtid: string, { name }: Backup, { have }: Pick<Chain, 'have'>): Permanent =>
   new Permanent(
     `the log after backup ${name} has no transaction ${gtid}: correct spec.restore.beforeGtid. In the bucket are ${summarizeGtids(withoutMarkers(have))}`,
   );
