@@ -22,7 +22,7 @@ export const restartingHung: Rule = (facts) => {
   if (hung.length === 0) return undefined;
   return {
     state: stateWithoutGroup(facts),
-    message: `Group Replication on ${names(hung)} waits for a group that is gone: restarting mysqld there.`,
+    message: `Group Replication on ${names(hung)} waits for a group that is gone: restarting mysqld there, unless the member still sees a majority.`,
     transitional: true,
     actions: hung.flatMap(({ member }) => (member ? [{ do: 'cancel', member }] : [])),
   };
