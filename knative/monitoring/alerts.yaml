@@ -20,7 +20,8 @@ spec:
             )
             and on (namespace, name) (time() - max by (namespace, name) (mysql_cluster_created) > 900)
             unless on (namespace, name) (
-              mysql_cluster_sleep_info{phase!=""} and on (namespace, name) mysql_cluster_condition_since{type="Ready", status="True"}
+              mysql_cluster_sleep_info{phase!=""}
+              and on (namespace, name) mysql_cluster_condition_since{type="Ready", reason=~"FallingAsleep|Asleep|Waking"}
             )
           for: 3m
           labels: { severity: critical }

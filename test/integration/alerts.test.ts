@@ -97,6 +97,11 @@ const sleeping = (phase: string) => ({
   'kube_statefulset_status_replicas_ready{namespace="web", statefulset="shop"}': always(0),
   [`mysql_cluster_sleep_info{${SHOP}${phase && `, phase="${phase}"`}}`]: always(1),
 });
+const readyFor = (minutes: number, status: string, reason: string) => ({
+  [condition('Ready', 'True')]: undefined,
+  [`mysql_cluster_condition_since{${SHOP}, type="Ready", status="${status}", reason="${reason}"}`]:
+    since(minutes),
+});
 const following = (channel: string, lag: string) => ({
   [`mysql_cluster_follow_info{${SHOP}, host="old", channel="${channel}"}`]: always(1),
   [`mysql_cluster_follow_lag_seconds{${SHOP}}`]: lag,
@@ -198,10 +203,15 @@ const CASES: readonly (readonly [string, Series, readonly string[]])[] = [
     but({ ...turned('Available', 600), [`mysql_cluster_size{${SHOP}}`]: always(0) }),
     [],
   ],
-  ['a cluster that is asleep', but(sleeping('Asleep')), []],
+  ['a cluster that is asleep', but({ ...sleeping('Asleep'), ...readyFor(60, 'True', 'Asleep') }), []],
+  [
+    'a cluster that is asleep with a refused user',
+    but({ ...sleeping('Asleep'), ...readyFor(60, 'False', 'Asleep') }),
+    ['MysqlNotReady'],
+  ],
   [
     'a cluster that does not wake',
-    but({ ...sleeping('Waking'), ...turned('Ready', 10) }),
+    but({ ...sleeping('Waking'), ...readyFor(10, 'False', 'FullOutage') }),
     ['MysqlUnavailable'],
   ],
   ['a cluster that could sleep, is awake and takes no writes', but(sleeping('')), ['MysqlUnavailable']],
