@@ -1,5 +1,6 @@
 /** Measures how long the Mysql has had no writable group, from the conditions in its status. */
 import { type Condition, conditionOf } from '../../api/mysql.ts';
+import { traitsOf } from '../../api/state-traits.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import { parseBlocker } from '../../mysql/agent-protocol/write-blocker-reasons.ts';
 import type { Observed } from '../observe/observed.ts';
@@ -28,6 +29,13 @@ export const countsAsUnavailable = (available: Pick<Condition, 'status' | 'reaso
   available?.status === 'False' || available?.reason === 'NoPrimary';
 
 /**
+ * True if the members are stopped or started on purpose in this state. That time must not count as an outage,
+ * even if a refused change makes the Mysql Degraded meanwhile.
+ */
+export const isPlannedDowntime = (state = ''): boolean =>
+  state === 'Hibernated' || state === 'Starting' || traitsOf(state)?.isOfSleep === true;
+
+/**
  * True if the Mysql has been both unavailable and degraded for 30 s. Both are needed: a cluster that leaves
  * hibernation has been unavailable but not degraded, and one that lacked a member has been degraded but took
  * writes. The result is false for 30 s after a bootstrap, because the group may run before the status shows
@@ -41,6 +49,7 @@ export function isLongOutage({ mysql: { status }, at }: Observed): boolean {
   };
   const started = status?.bootstrap;
   return (
+    !isPlannedDowntime(conditionOf(status, 'Ready')?.reason) &&
     (started === undefined || isOverdue(started.at)) &&
     !hasBlockedPrimary(conditionOf(status, 'Available')?.reason) &&
     hasLasted('Available', countsAsUnavailable) &&

@@ -16,7 +16,7 @@ import { unknownAvailability } from '../decide/unreachable-member-messages.ts';
 import { isDriftReason } from '../facts/account-drift.ts';
 import type { Facts } from '../facts/facts.ts';
 import { sentence } from '../facts/format-sentence.ts';
-import { countsAsUnavailable, hasBlockedPrimary } from '../facts/outage-duration.ts';
+import { countsAsUnavailable, hasBlockedPrimary, isPlannedDowntime } from '../facts/outage-duration.ts';
 import { mayHaveServedUnseen } from '../facts/possibly-serving-members.ts';
 import { isCatchingUp, isTakingOver } from '../facts/write-blockers.ts';
 import { writesRejectedConditionOf } from '../facts/writes-rejected-condition.ts';
@@ -70,7 +70,7 @@ export function conditions(
     ...(rejection ? [['WritesRejected', true, rejection.reason, rejection.message] as const] : []),
   ];
   return drafts.map((draft) => ({
-    ...toCondition(draft, facts),
+    ...toCondition(draft, facts, decision),
     ...(draft[0] === 'Ready' && isReady && { observedGeneration: readyGeneration(facts, decision) }),
   }));
 }
@@ -193,18 +193,26 @@ const withoutIds = (text: string): string =>
 const missesMembers = (facts: Facts): boolean =>
   facts.staying.some((view) => !view.inGroup || view.state !== 'ONLINE');
 
+/** True if this is the first reconcile in which a planned stop or start has turned into an outage. */
+const outlastsPlannedDowntime = ({ observed, primary }: Facts, { state }: Decision): boolean =>
+  !primary &&
+  !isPlannedDowntime(state) &&
+  isPlannedDowntime(conditionOf(observed.mysql.status, 'Ready')?.reason);
+
 /**
  * Completes a condition. Its lastTransitionTime normally changes only with its status, or every reconcile
  * would cause a write. There are exceptions, because timers count from that time. It is reset when a group
- * whose primary was already blocked is lost, and when other trouble follows an account's drift. It is kept
- * when one outage alternates between Unknown and False.
+ * whose primary was already blocked is lost, when other trouble follows an account's drift, and when planned
+ * downtime turns into an outage. It is kept when one outage alternates between Unknown and False.
  */
-function toCondition([type, holds, reason, message]: Draft, facts: Facts): Condition {
+function toCondition([type, holds, reason, message]: Draft, facts: Facts, decision: Decision): Condition {
   const { observed } = facts;
   const status = holds === undefined ? 'Unknown' : holds ? 'True' : 'False';
   const before = conditionOf(observed.mysql.status, type);
   const isGroupLost = hasBlockedPrimary(before?.reason) && !hasBlockedPrimary(reason);
   const followsDrift = isDriftReason(before?.reason) && !isDriftReason(reason);
+  const isReset =
+    isGroupLost || followsDrift || (type === 'Degraded' && outlastsPlannedDowntime(facts, decision));
   const wasUnavailable = type === 'Available' && countsAsUnavailable(before) && !mayHaveServedUnseen(facts);
   const isUnavailable = type === 'Available' && countsAsUnavailable({ status, reason });
   const isSame = wasUnavailable === isUnavailable && (isUnavailable || before?.status === status);
@@ -214,7 +222,6 @@ function toCondition([type, holds, reason, message]: Draft, facts: Facts): Condi
     reason,
     message,
     observedGeneration: observed.mysql.metadata.generation,
-    lastTransitionTime:
-      before && isSame && !isGroupLost && !followsDrift ? before.lastTransitionTime : timestamp(observed.at),
+    lastTransitionTime: before && isSame && !isReset ? before.lastTransitionTime : timestamp(observed.at),
   };
 }

@@ -14,7 +14,7 @@ export const writeBlockers: readonly Guard[] = [
     name: 'blocked-then-lost',
     against: 'an outage counts from when writes were first blocked',
     file: 'src/controller/report/conditions.ts',
-    find: ' && !isGroupLost',
+    find: 'isGroupLost || ',
     replace: '',
     killers: ['src/controller/decide/member-cannot-commit.test.ts'],
   },
