@@ -1158,7 +1158,7 @@ spec:
                 observedGeneration:
                   type: integer
                   format: int64
-                  description: The last reconciled generation of the spec; -1 before the first reconcile.
+                  description: The last reconciled generation of the spec; -1 before the first reconcile. An edit that wakes a sleeping Mysql counts once its users and databases are tried.
                 bootstrap:
                   type: object
                   description: The member chosen to bootstrap the group. Recorded by compare-and-swap before the bootstrap.

@@ -1366,7 +1366,7 @@ replicas?: number
  */
 selector?: string
 /**
- * The last reconciled generation of the spec; -1 before the first reconcile.
+ * The last reconciled generation of the spec; -1 before the first reconcile. An edit that wakes a sleeping Mysql counts once its users and databases are tried.
  */
 observedGeneration?: number
 /**

@@ -4,11 +4,12 @@
  */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { aConvergedStage, type Stage } from '../../test/support/stage.ts';
+import { aConvergedStage, aStage, REF, type Stage } from '../../test/support/stage.ts';
 import { conditionOf, type Mysql, type MysqlSpec } from '../api/mysql.ts';
 import type { WantedUsers } from '../mysql/members-interface.ts';
 
 const app = { name: 'app', owner: ['shop'] };
+const sleep = { afterIdle: '1m' };
 const REFUSED = { name: 'bad' };
 
 /** Makes the primary refuse the user REFUSED, and postpone the databases while `state.isLocked`. */
@@ -116,7 +117,6 @@ test('a read-only Mysql is Ready although its users wait, and says that they do'
 });
 
 test('Ready stays True while an edit wakes a sleeping Mysql, but at the earlier generation', async (t) => {
-  const sleep = { afterIdle: '1m' };
   await using stage = await aConvergedStage({ sleep, users: [app] });
   withRefusals(t, stage);
   stage.advance(60_000);
@@ -131,7 +131,6 @@ test('Ready stays True while an edit wakes a sleeping Mysql, but at the earlier 
 });
 
 test('Ready is not True at the new generation after a wake that was too slow to stay Ready', async (t) => {
-  const sleep = { afterIdle: '1m' };
   await using stage = await aConvergedStage({ sleep, users: [app] });
   withRefusals(t, stage);
   stage.advance(60_000);
@@ -143,7 +142,6 @@ test('Ready is not True at the new generation after a wake that was too slow to 
 });
 
 test('a refusal stands through sleep and the next wake, but not while a paused Mysql holds back its correction', async (t) => {
-  const sleep = { afterIdle: '1m' };
   await using stage = await aConvergedStage({ sleep, users: [app] });
   withRefusals(t, stage);
   await valuesAfter(stage, () => stage.apply({ sleep, users: [app, REFUSED] }));
@@ -154,3 +152,94 @@ test('a refusal stands through sleep and the next wake, but not while a paused M
   const paused = await valuesAfter(stage, () => stage.apply({ paused: true, users: [app] }));
   assert.deepEqual(paused.Degraded, ['False AsExpected']);
 });
+
+test('status.observedGeneration, which Flux and Argo CD read, stays behind while an edit wakes a Mysql', async (t) => {
+  await using stage = await aConvergedStage({ sleep, users: [app] });
+  withRefusals(t, stage);
+  stage.advance(60_000);
+  await stage.converged();
+  const written = new Set<string>();
+  stage.cluster.api.onChange(() => {
+    const { status } = stage.live('Mysql') as Mysql;
+    written.add(`${conditionOf(status, 'Ready')?.status} at ${status?.observedGeneration}`);
+  });
+  await valuesAfter(stage, () => stage.apply({ sleep, users: [app, REFUSED] }));
+  assert.deepEqual([...written], ['True at 1', 'False at 2']);
+});
+
+test('an idle Mysql does not begin to sleep before it has tried a new user', async (t) => {
+  await using stage = await aConvergedStage({ sleep, users: [app] });
+  withRefusals(t, stage);
+  stage.advance(60_000);
+  const { Ready } = await valuesAfter(stage, () => stage.apply({ sleep, users: [app, REFUSED] }));
+  assert.deepEqual(Ready, ['False Healthy', 'False FallingAsleep', 'False Asleep']);
+});
+
+test('a read-only Mysql without users sleeps, although its data has the accounts of former ones', async (t) => {
+  await using stage = await aConvergedStage({ sleep, readOnly: true });
+  const { members } = stage.ports;
+  const report = members.report.bind(members);
+  t.mock.method(members, 'report', async (...all: Parameters<typeof report>) =>
+    (await report(...all)).map((one) => (one.answered ? { ...one, accountsChecksum: 'former' } : one)),
+  );
+  assert.doesNotMatch((await stage.converged()).message, /spec\.users/);
+  stage.advance(60_000);
+  assert.equal((await stage.converged()).state, 'Asleep');
+});
+
+/** Returns a converged stage whose user has a passwordSecret, and functions to delete and create it. */
+async function withPasswordSecret(more: Partial<MysqlSpec>) {
+  const stage = await aStage();
+  const { api } = stage.cluster;
+  const secret = {
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata: { name: 'pw' },
+    stringData: { password: 'Some-pw-1' },
+  };
+  const create = () => stage.cluster.applyYaml(JSON.stringify(secret));
+  const spec = { ...more, users: [{ ...app, passwordSecret: { name: 'pw' } }] };
+  create();
+  stage.apply(spec);
+  await stage.converged();
+  return { stage, spec, create, remove: () => api.delete(api.kindOf('v1', 'Secret'), 'default', 'pw') };
+}
+
+test('a sleeping Mysql is Ready again once a deleted passwordSecret is back', async () => {
+  const prepared = await withPasswordSecret({ sleep });
+  await using stage = prepared.stage;
+  stage.advance(60_000);
+  await stage.converged();
+  assert.deepEqual((await valuesAfter(stage, prepared.remove)).Ready, ['False Asleep']);
+  const { Ready, Degraded } = await valuesAfter(stage, prepared.create);
+  assert.deepEqual([Ready, Degraded], [['True Asleep'], ['False AsExpected']]);
+});
+
+/**
+ * Stops a Mysql for an hour, and starts it with one member that hangs. Returns the seconds until the status
+ * offers to accept the loss of that member.
+ */
+async function secondsUntilLossIsOffered(
+  stop: 'sleep' | 'hibernation',
+  hasRefusal: boolean,
+): Promise<number> {
+  const prepared = await withPasswordSecret(stop === 'sleep' ? { sleep } : {});
+  await using stage = prepared.stage;
+  if (hasRefusal) prepared.remove();
+  if (stop === 'sleep') stage.advance(60_000);
+  else stage.apply({ ...prepared.spec, size: 0 });
+  await stage.converged();
+  stage.advance(3_600_000);
+  if (stop === 'sleep') stage.cluster.clients.connect(REF, 'app', undefined, 'db');
+  else stage.apply(prepared.spec);
+  await stage.reconcile();
+  stage.cluster.model.hang(stage.server(1));
+  for (let seconds = 0; seconds < 600; seconds += 25, stage.advance(25_000))
+    if ((await stage.reconcile()).message.includes('accept-data-loss')) return seconds;
+  return assert.fail('the status never says how to go on without the member');
+}
+
+for (const stop of ['sleep', 'hibernation'] as const)
+  test(`a refused user does not make the status offer a loss of data any earlier after ${stop}`, async () => {
+    assert.equal(await secondsUntilLossIsOffered(stop, true), await secondsUntilLossIsOffered(stop, false));
+  });

@@ -3,9 +3,10 @@
  * created before its account, so it would otherwise look usable.
  */
 import type { Facts } from '../facts/facts.ts';
+import { hasUntriedEntries } from '../facts/user-sync-state.ts';
 
-export const unappliedUsersWarnings = ({ users, primary, readOnly }: Facts): readonly string[] =>
-  users && !users.areSet && readOnly && primary?.report
+export const unappliedUsersWarnings = (facts: Facts): readonly string[] =>
+  hasUntriedEntries(facts) && facts.readOnly && facts.primary?.report
     ? [
         'spec.users and spec.databases are applied once the Mysql accepts writes. Until then, a new connection Secret may not log in.',
       ]

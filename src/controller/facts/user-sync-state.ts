@@ -1,5 +1,6 @@
 /** Determines how far `spec.databases` and `spec.users` have been applied on the primary. */
 
+import type { MysqlSpec } from '../../api/mysql.ts';
 import { connectionSecretName } from '../../api/object-names-labels-and-ports.ts';
 import { textIn } from '../../api/secret-keys-and-values.ts';
 import { fieldOf } from '../../api/spec-users.ts';
@@ -19,6 +20,18 @@ export interface UserSyncState extends Pick<UserLocks, 'isDue' | 'isPostponed'> 
   /** The server's own refusals. A user that has none here has its wanted password, if `areSet` is true. */
   readonly refusedByServer: RefusedEntries;
 }
+
+/**
+ * True if the spec has users or databases that the primary has not processed. That includes a new user whose
+ * password is not generated yet, for which `users` is undefined.
+ */
+export const hasUntriedEntries = ({
+  spec,
+  users,
+}: {
+  readonly spec: Pick<MysqlSpec, 'users' | 'databases'>;
+  readonly users: UserSyncState | undefined;
+}): boolean => (spec.users?.length ?? 0) + (spec.databases?.length ?? 0) > 0 && !users?.areSet;
 
 /**
  * Returns the users that the server has not refused, or none while the primary has yet to process them.

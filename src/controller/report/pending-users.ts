@@ -6,14 +6,12 @@ import { conditionOf } from '../../api/mysql.ts';
 import { TRAITS } from '../../api/state-traits.ts';
 import type { Decision } from '../decide/decision.ts';
 import type { Facts } from '../facts/facts.ts';
+import { hasUntriedEntries } from '../facts/user-sync-state.ts';
 
 export const APPLYING_USERS_MESSAGE = 'spec.users and spec.databases are being applied.';
 
-/** `facts.users` is also undefined for a new user, until its password is in the credentials Secret. */
-function isPending({ users, spec }: Facts): boolean {
-  if (users) return !users.areSet || users.isPostponed;
-  return (spec.users?.length ?? 0) + (spec.databases?.length ?? 0) > 0;
-}
+const isPending = ({ users, spec }: Facts): boolean =>
+  users ? !users.areSet || users.isPostponed : hasUntriedEntries({ users, spec });
 
 /**
  * True if the primary is about to get the users and databases, so that its refusals are not known yet. A
@@ -30,8 +28,18 @@ export function standingRefusal(facts: Facts, { state }: Decision, previous: str
   if (TRAITS[state].holdsSpec) return '';
   if (awaitsUsers(facts)) return previous;
   const isUnknown = TRAITS[state].isOfSleep && isPending(facts) && !facts.primary?.report;
-  return (isUnknown && /spec\.(?:users|databases)\[.*/s.exec(previous)?.[0]) || '';
+  return isUnknown ? refusalsByServer(previous) : '';
 }
+
+/**
+ * Returns the entries of a refusal that only a primary can lift. It leaves out the faults of a user's
+ * Secrets, because each reconcile finds those again, and their repair does not wake the Mysql.
+ */
+const refusalsByServer = (refusal: string): string =>
+  refusal
+    .split(/; (?=spec\.(?:users|databases)\[)/)
+    .filter((entry) => /^spec\.(?:users|databases)\[(?![^\]]*\]: its (?:passwordSecret|Secret) )/.test(entry))
+    .join('; ');
 
 /**
  * True if only the users and databases keep the Mysql from being Ready. A new password in a Secret does not
@@ -57,4 +65,17 @@ export function readyGeneration(facts: Facts, { state }: Decision): number {
   const isNew = state === 'Waking' && !(status === 'True' && before === generation);
   const isBehind = TRAITS[state].isOfSleep && (isNew || sleepRecord?.generation !== generation);
   return isBehind && isPending(facts) ? Math.min(before, generation - 1) : generation;
+}
+
+/**
+ * Returns status.observedGeneration. It stays behind together with the generation of Ready, because Flux and
+ * Argo CD read only this field. A first status is not held back, because a positive value also shows that the
+ * operator has seen the annotations (facts/annotation-requests.ts).
+ */
+export function statusGeneration(facts: Facts, decision: Decision): number {
+  const { metadata, status } = facts.observed.mysql;
+  const { generation = 0 } = metadata;
+  const before = status?.observedGeneration ?? 0;
+  const isBehind = before > 0 && readyGeneration(facts, decision) < generation;
+  return isBehind ? Math.min(before, generation) : generation;
 }

@@ -30,6 +30,7 @@ import { crashesStatus } from './crashes.ts';
 import { defaultStorageClassStatus } from './default-storage-class.ts';
 import { routingOf } from './failover-routing-status.ts';
 import { membersStatus, servingStatus } from './members.ts';
+import { statusGeneration } from './pending-users.ts';
 import { resyncStatus } from './resync-status.ts';
 import type { Fields, StatusFragment } from './status-fragment-types.ts';
 
@@ -45,9 +46,9 @@ const scaleStatus: StatusFragment = ({ name, observed }) => ({
  * Returns the status fields that record what was reconciled: the spec's generation, and the resource versions
  * of objects that send no events, such as Secrets.
  */
-const versionsStatus: StatusFragment = ({ observed, observedVersions }) => ({
-  observedGeneration: observed.mysql.metadata.generation,
-  observedVersions,
+const versionsStatus: StatusFragment = (facts, decision) => ({
+  observedGeneration: statusGeneration(facts, decision),
+  observedVersions: facts.observedVersions,
 });
 
 /**

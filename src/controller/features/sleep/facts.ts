@@ -16,6 +16,7 @@ import { isOwnedBy } from '../../desired/owner-references.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { runningPods } from '../../facts/finished-job-outcomes.ts';
 import { podTrouble } from '../../facts/pod-trouble.ts';
+import { hasUntriedEntries } from '../../facts/user-sync-state.ts';
 import type { Observed } from '../../observe/observed.ts';
 import { CHECKSUM_STEP } from '../backup/desired-cronjobs.ts';
 import { verificationDue } from '../backup/desired-recheck-after-mismatch.ts';
@@ -100,7 +101,7 @@ function doorbellTrouble({ mysql, doorbells, sleepRecord, at }: Observed): strin
  */
 export function keptAwakeBy(facts: Facts): readonly string[] {
   if (!isIdle(facts) && !facts.observed.sleepRecord?.forTenants) return usersOfMembers(facts);
-  const { spec, members, protection, users, unlogged, observed } = facts;
+  const { spec, members, protection, unlogged, observed } = facts;
   return [
     causeToWake(facts),
     wakeRequestedAt(facts) !== undefined && `a wake request within the last ${spec.sleep?.afterIdle}`,
@@ -110,7 +111,7 @@ export function keptAwakeBy(facts: Facts): readonly string[] {
     ...sourcesBehind(facts).map((name) => `the MysqlSource ${name} has not delivered everything`),
     observed.jobs.isUndoing && 'an undo is running',
     unlogged.isSuspected && 'the members are being compared',
-    users && !users.areSet && 'spec.databases and spec.users are being applied',
+    hasUntriedEntries(facts) && 'spec.databases and spec.users are being applied',
     members.some(({ pod }) => !pod || !isReady(pod)) && 'a member is not ready',
   ].filter((reason) => typeof reason === 'string');
 }
