@@ -17,18 +17,19 @@ const HELP = `npm run bench:reconciler -- [options]
 
 Runs the faults of npm run soak against a reconciler in a process of its own, with the options of its pod. Each time that it asks its
 simulated members, it also logs in to a real server over TLS. Of 100 such sessions, 30 are reset and one gets no answer. Prints the memory
-after each fifth of the reconciles as JSON, and the last anonymous memory divided by the first. This needs Linux.
+after each stage as JSON, and the last anonymous memory divided by the first. This needs Linux.
 
   --reconciles N   (100000)
+  --stages N       into how many equal parts the reconciles are divided (5)
   --mysqls N       (100)
   --help           this text`;
 
 const OPTIONS = {
   reconciles: { type: 'string', default: '100000' },
+  stages: { type: 'string', default: '5' },
   mysqls: { type: 'string', default: '100' },
 } as const;
 
-const STAGES = 5;
 const SAMPLE_MS = 1_000;
 const SENDERS = 24;
 const random = new Random(1);
@@ -82,7 +83,8 @@ class Sampler {
 }
 
 async function main(values: Values<typeof OPTIONS>): Promise<void> {
-  const sampler = new Sampler(Math.ceil(wholeNumber('reconciles', values.reconciles) / STAGES));
+  const stageCount = wholeNumber('stages', values.stages);
+  const sampler = new Sampler(Math.ceil(wholeNumber('reconciles', values.reconciles) / stageCount));
   const mysqls = wholeNumber('mysqls', values.mysqls);
   await using machine = await Machine.create();
   const { member, port } = await machine.started(0);
@@ -91,7 +93,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
     await listen((socket) => socket.resume()),
   ];
   const ports = Array.from({ length: 100 }, (_, at) => (at === 0 ? hangs : at % 10 >= 7 ? resets : port));
-  const goesOn = () => sampler.stages.length < STAGES;
+  const goesOn = () => sampler.stages.length < stageCount;
   const { turns, requests } = await soak({
     ...{ minutes: 0, mysqls, seed: 1, timeout: 600, rest: 0, goesOn },
     realServer: { member, access: ACCESS, ports },
