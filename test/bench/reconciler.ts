@@ -94,7 +94,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   ];
   const ports = Array.from({ length: 100 }, (_, at) => (at === 0 ? hangs : at % 10 >= 7 ? resets : port));
   const goesOn = () => sampler.stages.length < stageCount;
-  const { turns, requests } = await soak({
+  const { turns, requests, missed, violations } = await soak({
     ...{ minutes: 0, mysqls, seed: 1, timeout: 600, rest: 0, goesOn },
     realServer: { member, access: ACCESS, ports },
     progress: (text) => console.error(`… ${text}`),
@@ -106,9 +106,8 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   });
   const { stages } = sampler;
   const ratio = (stages.at(-1)?.anonymous ?? Number.NaN) / (stages[0]?.anonymous ?? Number.NaN);
-  console.log(
-    JSON.stringify({ turns, failedRequests: requests.failed, stages, ratio: Number(ratio.toFixed(3)) }),
-  );
+  const faults = { turns, failedRequests: requests.failed, missed, violations };
+  console.log(JSON.stringify({ ...faults, stages, ratio: Number(ratio.toFixed(3)) }));
 }
 
 await runScriptCli({ help: HELP, options: OPTIONS, main });

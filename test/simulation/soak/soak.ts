@@ -174,6 +174,7 @@ export async function soak(options: SoakOptions): Promise<SoakReport> {
       if (!unrest) return seconds;
       if (seconds > timeout) {
         missed.push(`${refKey(ref)} after "${after}", ${timeout} s: ${unrest}`);
+        progress(`missed: ${missed.at(-1)}`);
         return undefined;
       }
       await pause(CHECK_EVERY);
