@@ -44,7 +44,8 @@ describe('a standby', { skip: noSite || noSysbench }, () => {
   after(() => stack.disposeAsync());
 
   test('a standby is cloned from its source, but gets its own group name', async () => {
-    await west.until('db', 'Following');
+    // The two members are cloned one after the other, so each gets the usual timeout.
+    await west.until('db', 'Following', /./, 180);
     await writes.keepPaceWith(await west.port('db'));
     assert.match(await west.kubectl(['get', 'events']), /Cloned 127.0.0.1/);
     assert.notEqual(
