@@ -2,6 +2,7 @@
  * Checks what the backup client needs from an object store. The same tests run on the fake store and, where
  * they are installed, on real servers.
  */
+
 import assert from 'node:assert/strict';
 import { createHash, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
@@ -9,6 +10,7 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { after, before, test } from 'node:test';
 import { storeFrom } from '../../src/backup/store/from-env.ts';
 import { type Store, StoreError, type StoreFailure } from '../../src/backup/store/store.ts';
+import { notApplicable } from '../support/requires.ts';
 import { leaveUpload, type StoreServer, unfinished } from '../support/stores.ts';
 
 const { signal } = new AbortController();
@@ -83,7 +85,7 @@ export function storeKeepsTheContract(
   });
 
   test("the store client's cleanup aborts unfinished S3 multipart uploads only if they are under the given prefix and began before the given time", {
-    skip: !isS3 && 'Azure does it by itself',
+    skip: !isS3 && notApplicable('Azure does it by itself'),
   }, async () => {
     const store = storeIn('left');
     for (const key of ['left/a b/1', 'left/c']) await leaveUpload(server, key);
@@ -179,7 +181,7 @@ export function storeKeepsTheContract(
     ],
   ] as const)
     test(`with a wrong ${what}, S3 store calls are refused with a message that says what to correct`, {
-      skip: accepts.includes(what) && 'this server accepts it',
+      skip: accepts.includes(what) && notApplicable('this server accepts it'),
     }, async () => {
       const store = storeIn('', { CREDENTIALS_SECRET: 's3', ...env });
       for (const call of [

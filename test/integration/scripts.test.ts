@@ -12,6 +12,7 @@ import type { Config } from '../../src/mysql/config/validate-and-render-options.
 import { readScripts } from '../../src/mysql/load-scripts.ts';
 import { OWN_LOG_OFF } from '../../src/mysql/report/unlogged-writes.ts';
 import { eventually } from '../support/eventually.ts';
+import { missing } from '../support/requires.ts';
 import { SCRIPTS } from '../support/scripts.ts';
 
 /** Creates the mounts and the environment of a member pod in a temporary folder. */
@@ -118,7 +119,7 @@ describe('accounts.sh, which sets the accounts of a member', () => {
   });
 
   test('accounts.sh fails when the image has no user for its uid, because auth_socket needs a user name', {
-    skip: process.getuid?.() === 0 ? false : 'only root can run it as somebody else',
+    skip: process.getuid?.() === 0 ? false : missing('root, to run a script as another user'),
   }, async () => {
     using pod = aPod();
     for (const [name, text] of Object.entries(readScripts())) writeFileSync(join(pod.folder, name), text);
@@ -134,7 +135,7 @@ describe('accounts.sh, which sets the accounts of a member', () => {
 });
 
 describe('passwd.sh, the init container under another uid', {
-  skip: process.getuid?.() === 0 ? false : 'only root can run it as somebody else',
+  skip: process.getuid?.() === 0 ? false : missing('root, to run a script as another user'),
 }, () => {
   async function asStranger(volumeMode: number, secretMode = 0o644) {
     using pod = aPod();

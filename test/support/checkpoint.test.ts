@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { passedIn } from './checkpoint.ts';
 import { temporaryFolder } from './folder.ts';
-import { missing } from './requires.ts';
+import { missing, notApplicable } from './requires.ts';
 import { TOOL_IS_MISSING } from './run-files.ts';
 
 test('a resumed test run repeats only the files that failed or lacked a tool', () => {
@@ -33,6 +33,13 @@ test('a resumed test run repeats only the files that failed or lacked a tool', (
   assert.deepEqual(sitting(), [1, 'abc']);
   write('b', '() => {}');
   assert.deepEqual(sitting(), [TOOL_IS_MISSING, 'bc']);
+  // A skipped test fails the run whatever its reason, unless it is marked as not applicable.
+  for (const skip of ['some tool is not on the PATH', true]) {
+    write('c', JSON.stringify({ skip }));
+    assert.deepEqual(sitting(), [TOOL_IS_MISSING, 'c']);
+  }
+  write('c', JSON.stringify({ skip: notApplicable('this server is too old') }));
+  assert.deepEqual(sitting(), [0, 'c']);
   write('c', '() => {}');
   assert.deepEqual(sitting(), [0, 'c']);
   assert.deepEqual(sitting(), [0, '']);

@@ -6,7 +6,7 @@ import { inspect } from 'node:util';
 import { truncateText } from '../../src/util/truncate-text.ts';
 import { takeCheckpoint } from './checkpoint.ts';
 import { idleCoresDuring } from './idle-cores.ts';
-import { MISSING } from './requires.ts';
+import { neededBy } from './requires.ts';
 import { logTime } from './time-log.ts';
 
 export const ROOT = join(import.meta.dirname, '../..');
@@ -145,7 +145,8 @@ function note({ type, data }: TestEvent, files: Files, tally: Tally, isVerbose: 
   if (type === 'test:stdout' || type === 'test:stderr') process.stdout.write(data.message);
   else if (type === 'test:pass' && data.skip) {
     tally.skipped += 1;
-    if (`${data.skip}`.startsWith(MISSING)) tally.missing.add(`${data.skip}`.slice(MISSING.length));
+    const needed = neededBy(data.name, data.skip);
+    if (needed) tally.missing.add(needed);
     console.log(`    skipped: ${data.name} (${data.skip})`);
   } else if (type === 'test:pass' && data.details.type !== 'suite' && data.name !== files) {
     tally.passed += 1;

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Random, SEED } from '../../support/random.ts';
-import { missing } from '../../support/requires.ts';
+import { missing, notApplicable } from '../../support/requires.ts';
 import { spreadOf } from '../../support/spread.ts';
 import { archiverStatusOf } from '../support/archive.ts';
 import { type E2eTest, e2eTest } from '../support/e2e.ts';
@@ -123,7 +123,7 @@ describe('the archive', { concurrency: 1 }, () => {
       skip:
         skip ??
         (suite().nextMysqlImage === suite().mysqlImage
-          ? 'there is no newer image'
+          ? notApplicable('there is no newer image')
           : suite().nextMysqlImage
             ? undefined
             : missing('--next-mysql-image')),

@@ -4,7 +4,7 @@
 
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
-import { missing } from '../../support/requires.ts';
+import { missing, notApplicable } from '../../support/requires.ts';
 import { type E2eTest, e2eTest } from '../support/e2e.ts';
 import { pollCluster } from '../support/kubectl.ts';
 import { assertSameRows, local, podsOf, primaryOf, restarts, signal } from '../support/members.ts';
@@ -145,7 +145,7 @@ describe('life', { concurrency: 1 }, () => {
     {
       skip:
         suite().nextMysqlImage === suite().mysqlImage
-          ? 'this is the newest image'
+          ? notApplicable('this is the newest image')
           : suite().nextMysqlImage
             ? undefined
             : missing('--next-mysql-image'),

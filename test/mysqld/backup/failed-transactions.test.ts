@@ -21,7 +21,7 @@ import { FAMILY, JOINED_DELETES, joinedDelete, PARENT } from '../support/joined-
 import type { Pod } from '../support/pod.ts';
 
 const skip = noMysqld || without('clone', '8.0.17');
-const hasOnlyNativeKeys = Boolean(without('foreign keys in the SQL layer', '9.6.0'));
+const noSqlLayerKeys = without('foreign keys in the SQL layer', '9.6.0');
 
 /** Makes the replay notice its first error sooner. */
 const QUICK = { LOOK: '0.2' };
@@ -53,7 +53,7 @@ class Source {
   static async start(stack: AsyncDisposableStack, isNative: boolean): Promise<Source> {
     const machine = stack.use(await Machine.create());
     const pod = await machine.prepared(0);
-    await pod.configure(hasOnlyNativeKeys ? {} : { innodb_native_foreign_keys: isNative ? 'ON' : 'OFF' });
+    await pod.configure(noSqlLayerKeys ? {} : { innodb_native_foreign_keys: isNative ? 'ON' : 'OFF' });
     pod.start();
     await answers(pod);
     const expected = formatGtidSet(await executedOn(pod));
@@ -243,7 +243,7 @@ describe("a log with InnoDB's own foreign keys", { skip }, () => {
     });
 });
 
-describe('a log with foreign keys in the SQL layer', { skip: skip || hasOnlyNativeKeys }, () => {
+describe('a log with foreign keys in the SQL layer', { skip: skip || noSqlLayerKeys }, () => {
   const stack = new AsyncDisposableStack();
   let source: Source;
 

@@ -27,7 +27,7 @@ import { Bucket, CONFIG, type Requested } from '../support/bucket.ts';
 import { clientsOf } from '../support/clients.ts';
 import { executedOn } from '../support/content.ts';
 import { ACCESS, answers, Machine, membersOf } from '../support/group.ts';
-import { INSTALLED, MYSQLDUMP, noMysqld, without } from '../support/installation.ts';
+import { INSTALLED, MYSQLDUMP, noMysqld, noMysqldump, without } from '../support/installation.ts';
 import { runJob } from '../support/job.ts';
 import type { Pod } from '../support/pod.ts';
 
@@ -222,7 +222,9 @@ describe('a restore to a moment', { skip: noMysqld || without('clone', '8.0.17')
     await machine.remove([pod]);
   });
 
-  test('a restore with beforeGtid set to the GTID of a DROP TABLE brings the dropped table back', async () => {
+  test('a restore with beforeGtid set to the GTID of a DROP TABLE brings the dropped table back', {
+    skip: noMysqldump,
+  }, async () => {
     const logs = await source.sql('SHOW BINARY LOGS');
     const events = await Promise.all(
       logs.map(({ Log_name }) => source.sql(`SHOW BINLOG EVENTS IN '${Log_name}'`)),
@@ -235,15 +237,13 @@ describe('a restore to a moment', { skip: noMysqld || without('clone', '8.0.17')
     assert.deepEqual(await pod.sql('SELECT id FROM app.gone'), [{ id: 7 }]);
     assert.ok(!contains(await executedOn(pod), parseGtidSet(beforeGtid)));
     // Copy the table back into the original server with mysqldump.
-    if (MYSQLDUMP) {
-      const as = (of: Pod) => ['-u', 'mysql', '-S', join(of.folder, 'run/mysqld.sock')];
-      const options = ['--single-transaction', '--set-gtid-purged=OFF', 'app', 'gone'];
-      const { stdout } = await promisify(execFile)(MYSQLDUMP, [...as(pod), ...options]);
-      const loading = promisify(execFile)(INSTALLED?.mysql ?? assert.fail(), [...as(source), 'app']);
-      loading.child.stdin?.end(stdout);
-      await loading;
-      assert.deepEqual(await source.sql('SELECT id FROM app.gone'), [{ id: 7 }]);
-    }
+    const as = (of: Pod) => ['-u', 'mysql', '-S', join(of.folder, 'run/mysqld.sock')];
+    const options = ['--single-transaction', '--set-gtid-purged=OFF', 'app', 'gone'];
+    const { stdout } = await promisify(execFile)(MYSQLDUMP ?? '', [...as(pod), ...options]);
+    const loading = promisify(execFile)(INSTALLED?.mysql ?? assert.fail(), [...as(source), 'app']);
+    loading.child.stdin?.end(stdout);
+    await loading;
+    assert.deepEqual(await source.sql('SELECT id FROM app.gone'), [{ id: 7 }]);
     await machine.remove([pod]);
   });
 

@@ -2,6 +2,7 @@
  * Tests a follower whose members join while its channel has several applier workers, and whose members crash,
  * switch over and restart. Each test continues from the previous one.
  */
+
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { after, before, describe, test } from 'node:test';
@@ -11,11 +12,13 @@ import { promotionGtidUuid } from '../../../src/mysql/group/follower-group-uuids
 import { CHANNEL_LOCK, FOR_CHANNEL } from '../../../src/mysql/group/pause-follower-channel.ts';
 import { readSwitchoverBlockers } from '../../../src/mysql/sessions/switchover-blockers.ts';
 import { eventually, eventuallyPasses } from '../../support/eventually.ts';
+import { notApplicable } from '../../support/requires.ts';
 import { aFollower, type Follower, noFollower } from '../support/follower.ts';
 import { INSTALLED } from '../support/installation.ts';
 import type { Site } from '../support/site.ts';
 
-const noWorkers = !showsJoinDeadlock(INSTALLED?.version ?? '') && 'its number of workers is fixed';
+const noWorkers =
+  !showsJoinDeadlock(INSTALLED?.version ?? '') && notApplicable('its number of workers is fixed');
 
 /**
  * Keeps the primary's pod from exiting, so that a test can read its log, by suspending the script that

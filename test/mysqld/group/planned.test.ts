@@ -14,7 +14,7 @@ import type { MysqlMembers } from '../../../src/mysql/client/members-client.ts';
 import { inSession } from '../../../src/mysql/sql/session.ts';
 import { eventually, eventuallyPasses } from '../../support/eventually.ts';
 import { ACCESS, Machine, membersWith, stateOf } from '../support/group.ts';
-import { MYSQLDUMP, noMysqld, without } from '../support/installation.ts';
+import { MYSQLDUMP, noMysqld, noMysqldump, without } from '../support/installation.ts';
 import { connectAs, type Pod } from '../support/pod.ts';
 
 const { signal } = new AbortController();
@@ -118,7 +118,7 @@ describe('a planned change', { skip: noMysqld || without('timeout for a switchov
   });
 
   test('a switchover gives mysqldump its grace period and then ends it, with --single-transaction or --lock-tables', {
-    skip: !MYSQLDUMP,
+    skip: noMysqldump,
   }, async () => {
     for (const [option, kind] of [
       ['--single-transaction', 'transaction'],

@@ -13,7 +13,7 @@ import { eventually } from '../../support/eventually.ts';
 import { temporaryFolder } from '../../support/folder.ts';
 import { exits, runPlugin } from '../../support/plugin.ts';
 import { requires } from '../../support/requires.ts';
-import { MYSQLDUMP } from '../support/installation.ts';
+import { noMysqldump } from '../support/installation.ts';
 import { noSite, Site } from '../support/site.ts';
 
 const MAIN = join(import.meta.dirname, '../../../src/plugin/main.ts');
@@ -92,11 +92,12 @@ describe('text that is not ASCII', { skip: noSite || requires('script', '--versi
     assert.deepEqual([await stored(2), await stored(3)], [TEXT, TEXT]);
   });
 
-  test('non-ASCII names and rows survive kubectl mysql import and export', async (t) => {
+  test('non-ASCII names and rows survive kubectl mysql import and export', {
+    skip: noMysqldump,
+  }, async () => {
     const dump = `CREATE TABLE заказы (name VARCHAR(50) PRIMARY KEY) CHARSET utf8mb4; INSERT INTO заказы VALUES ('${TEXT}');\n`;
     await exits(0, plugin(['import', 'db', '-', '--database', 'магазин'], dump));
     assert.equal((await site.sql('db', ['SELECT name FROM магазин.заказы']))[0]?.name, TEXT);
-    if (!MYSQLDUMP) return t.diagnostic('no export: there is no mysqldump beside mysqld');
     await exits(0, plugin(['export', 'db', '-', '--database', 'магазин', '--table', 'заказы']), RegExp(TEXT));
   });
 });

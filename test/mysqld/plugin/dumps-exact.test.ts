@@ -11,12 +11,12 @@ import { createConnection } from 'mysql2/promise';
 import { eventually } from '../../support/eventually.ts';
 import { dumpFixture, exits } from '../../support/plugin.ts';
 import { requiresKubectl } from '../../support/requires.ts';
-import { atLeast, INSTALLED, MYSQLDUMP, noMysqld } from '../support/installation.ts';
+import { atLeast, INSTALLED, noMysqld, noMysqldump } from '../support/installation.ts';
 import { Outside } from '../support/outside.ts';
 import { type ServedPlugin, servePlugin } from '../support/plugin-server.ts';
 import { testReplacingImports } from './replacing-imports.ts';
 
-const withDump = { skip: !MYSQLDUMP && 'there is no mysqldump beside mysqld' };
+const withDump = { skip: noMysqldump };
 
 describe('exact dumps', { skip: noMysqld || requiresKubectl() }, () => {
   const stack = new AsyncDisposableStack();

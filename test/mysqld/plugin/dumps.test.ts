@@ -10,12 +10,12 @@ import type { ChecksumResult } from '../../../src/plugin/compare-member-checksum
 import { eventually } from '../../support/eventually.ts';
 import { dumpFixture, exits } from '../../support/plugin.ts';
 import { requiresKubectl } from '../../support/requires.ts';
-import { MYSQLDUMP, noMysqld, without } from '../support/installation.ts';
+import { MYSQLDUMP, noMysqld, noMysqldump, without } from '../support/installation.ts';
 import { aPluginGroup, type PluginGroup } from '../support/plugin-group.ts';
 import { testLargeImports } from './large-imports.ts';
 
 const HEADER = `-- MySQL dump 10.13${' '.repeat(512)}\n`;
-const withDump = { skip: !MYSQLDUMP && 'there is no mysqldump beside mysqld' };
+const withDump = { skip: noMysqldump };
 
 describe('dumps', { skip: noMysqld || requiresKubectl() || without('backup lock', '8.0.17') }, () => {
   let group: PluginGroup;
@@ -196,25 +196,28 @@ describe('dumps', { skip: noMysqld || requiresKubectl() || without('backup lock'
     assert.equal(await executed(), gtids);
   });
 
-  test('an import or export whose connection is cut fails, and the export leaves no file', async (t) => {
-    const holder = await group.primary.connect();
-    t.after(() => holder.destroy());
-    await holder.query("DO GET_LOCK('held', 0)");
-    const importing = load('shop', `${HEADER}DO GET_LOCK('held', 60);\n-- Dump completed\n`);
-    await waiting('User lock');
-    group.cut();
-    await exits(1, importing, /line 2: no connection to db-0/);
-    if (!MYSQLDUMP) return;
-    await holder.query('LOCK TABLES shop.things WRITE');
-    const exporting = group.plugin(['export', 'db', join(group.folder, 'cut.sql'), '--database=shop']);
-    await waiting('Waiting for table metadata lock');
-    group.cut();
-    await exits(1, exporting, /ended early/);
-    assert.deepEqual(
-      (await readdir(group.folder)).filter((name) => name.startsWith('cut')),
-      [],
-    );
-  });
+  test(
+    'an import or export whose connection is cut fails, and the export leaves no file',
+    withDump,
+    async (t) => {
+      const holder = await group.primary.connect();
+      t.after(() => holder.destroy());
+      await holder.query("DO GET_LOCK('held', 0)");
+      const importing = load('shop', `${HEADER}DO GET_LOCK('held', 60);\n-- Dump completed\n`);
+      await waiting('User lock');
+      group.cut();
+      await exits(1, importing, /line 2: no connection to db-0/);
+      await holder.query('LOCK TABLES shop.things WRITE');
+      const exporting = group.plugin(['export', 'db', join(group.folder, 'cut.sql'), '--database=shop']);
+      await waiting('Waiting for table metadata lock');
+      group.cut();
+      await exits(1, exporting, /ended early/);
+      assert.deepEqual(
+        (await readdir(group.folder)).filter((name) => name.startsWith('cut')),
+        [],
+      );
+    },
+  );
 
   test('an import splits an INSERT above the transaction limit, and refuses a single row of that size before it drops a table', async (t) => {
     const limit = (bytes: string) =>

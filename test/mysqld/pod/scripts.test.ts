@@ -2,6 +2,7 @@
  * Runs the scripts of a member's pod around a real mysqld, through a container's life cycle but without a
  * container.
  */
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -13,6 +14,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '../../support/eventually.ts';
+import { notApplicable } from '../../support/requires.ts';
 import { ACCESS, answers, Machine, membersOf } from '../support/group.ts';
 import { atLeast, noMysqld, uncached, without } from '../support/installation.ts';
 import { type Pod, sqlAs } from '../support/pod.ts';
@@ -134,7 +136,7 @@ describe('the pod’s scripts', { skip: noMysqld }, () => {
   });
 
   test("the operator's accounts from MySQL 5.7 still work on a version without mysql_native_password", {
-    skip: atLeast('8.4.0') ? false : 'the plugin is still there',
+    skip: atLeast('8.4.0') ? false : notApplicable('the plugin is still there'),
   }, async () => {
     const pod = await machine.started(0);
     await pod.sql(

@@ -1,4 +1,5 @@
 /** Tests what happens to the statements of pooled clients that die, or that close only their sending side. */
+
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
@@ -8,6 +9,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { startDoorbell } from '../../../src/doorbell/wake-on-connect-proxy.ts';
 import { DEMAND_POLL_MS } from '../../../src/pooler/kill-abandoned-sessions.ts';
 import type { Pooler } from '../../../src/pooler/pooler.ts';
+import { notApplicable } from '../../support/requires.ts';
 import { noMysqld, without } from '../support/installation.ts';
 import { Bench, HOST, TLS, until, value } from '../support/pooler-bench.ts';
 
@@ -122,7 +124,7 @@ describe('a client that leaves the pooler', { skip: noMysqld || without('probe',
   });
 
   test('the pooler frees the server connection of a client that died mid-statement, even if its new connections come from another host and so cannot see that session', {
-    skip: process.platform !== 'linux' && 'it needs a second loopback address',
+    skip: process.platform !== 'linux' && notApplicable('it needs a second loopback address'),
   }, async () => {
     // The first connections come from another host than the later ones, as they do when a proxy has just
     // woken a sleeping Mysql.

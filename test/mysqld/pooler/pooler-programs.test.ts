@@ -13,7 +13,7 @@ import { temporaryFolder } from '../../support/folder.ts';
 import { PAIR } from '../../support/pair.ts';
 import { noSysbench, sysbench, transactionsIn, USER } from '../../support/sysbench.ts';
 import { forcingHandovers } from '../support/handovers.ts';
-import { INSTALLED, MYSQLDUMP, noMysqld } from '../support/installation.ts';
+import { INSTALLED, MYSQLDUMP, noMysqld, noMysqldump } from '../support/installation.ts';
 import { PooledServer } from '../support/pooler.ts';
 
 const PASSWORD = 'secret';
@@ -131,7 +131,7 @@ describe('programs behind a pool of two', { skip: noMysqld }, () => {
 
   for (const consistency of ['--single-transaction', '--lock-tables']) {
     test(`mysqldump ${consistency} writes the same dump through the pooler as directly, and the dump loads through the pooler`, {
-      skip: !MYSQLDUMP && 'there is no mysqldump beside mysqld',
+      skip: noMysqldump,
     }, async () => {
       const emptied = ['DROP DATABASE original', 'CREATE DATABASE original'];
       const dump = async (port: number) =>

@@ -7,7 +7,7 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { installationIn } from '../../../src/dev/fakes/processes/index.ts';
 import { compareVersions } from '../../../src/mysql/dialect-for-version.ts';
-import { missing } from '../../support/requires.ts';
+import { missing, notApplicable } from '../../support/requires.ts';
 import { withCachedInitialize } from './cached-initialize.ts';
 
 export type { Installation } from '../../../src/dev/fakes/processes/index.ts';
@@ -42,13 +42,16 @@ export const MYSQLDUMP = programIn(MYSQLD_DIR, 'mysqldump');
 /** The reason to skip a test if this machine has no mysqld, or else false. */
 export const noMysqld: string | false = INSTALLED ? false : missing('mysqld (on the PATH, or in MYSQLD_DIR)');
 
+/** The reason to skip a test if there is no mysqldump, or else false. */
+export const noMysqldump: string | false = !MYSQLDUMP && missing('mysqldump beside mysqld');
+
 /** Returns whether the server under test has this version or a newer one. */
 export const atLeast = (version: string): boolean =>
   INSTALLED !== undefined && compareVersions(INSTALLED.version, version) >= 0;
 
 /** Returns the reason to skip a test if the server is older than the version `since`, or else false. */
 export const without = (ability: string, since: string): string | false =>
-  atLeast(since) ? false : `MySQL ${INSTALLED?.version} has no ${ability}`;
+  atLeast(since) ? false : notApplicable(`MySQL ${INSTALLED?.version} has no ${ability}`);
 
 /**
  * The reason to skip an upgrade test if there is no older mysqld, or else false. For the oldest tested

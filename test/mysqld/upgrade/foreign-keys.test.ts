@@ -213,7 +213,7 @@ describe('data of MySQL 8.4', { skip }, () => {
 });
 
 test('new data use the keys of the SQL layer if spec.config turns on cascade triggers', {
-  skip,
+  skip: skip || without('cascade triggers', '9.7.0'),
 }, async () => {
   await using machine = await Machine.create();
   const pod = await machine.pod(0);

@@ -8,7 +8,7 @@ import { after, before, describe, test } from 'node:test';
 import { installationIn } from '../../../src/dev/fakes/processes/index.ts';
 import { eventually, eventuallyPasses } from '../../support/eventually.ts';
 import { temporaryFolder } from '../../support/folder.ts';
-import { missing } from '../../support/requires.ts';
+import { missing, notApplicable } from '../../support/requires.ts';
 import { ROOT } from '../../support/run-files.ts';
 import { TEST_TOOLS } from '../../support/tools.ts';
 import { BEFORE, INSTALLED } from '../support/installation.ts';
@@ -21,7 +21,7 @@ const MYSQL_80 = [INSTALLED, BEFORE].find((one) => one?.version.startsWith('8.0.
 const NAME = 'mysql-seed';
 const skip =
   noSite ||
-  (!MYSQL_80 && 'only MySQL 8.0 opens the data of 5.7') ||
+  (!MYSQL_80 && notApplicable('only MySQL 8.0 opens the data of 5.7')) ||
   (!MYSQL_57 && missing('MySQL 5.7 (test/env/mysql.sh 5.7)'));
 
 describe('mysql:5.7', { skip }, () => {

@@ -8,6 +8,7 @@ import { after, before, describe, test } from 'node:test';
 import { compareVersions } from '../../../src/mysql/dialect-for-version.ts';
 import { canOpenDataVersion } from '../../../src/mysql/upgrade-paths.ts';
 import { eventually } from '../../support/eventually.ts';
+import { notApplicable } from '../../support/requires.ts';
 import { ACCESS, answers, Machine, membersOf, stateOf } from '../support/group.ts';
 import { BEFORE, INSTALLED, noBefore, noMysqld } from '../support/installation.ts';
 import { operatorOf } from '../support/operator.ts';
@@ -63,7 +64,7 @@ describe('an upgrade of real servers', { skip: noBefore }, () => {
   after(() => machine?.[Symbol.asyncDispose]());
 
   test(`a rolling upgrade from ${way} replaces a group's members one at a time and keeps its data`, {
-    skip: opens ? false : 'the server cannot open that data',
+    skip: opens ? false : notApplicable('the server cannot open that data'),
   }, async () => {
     const pods = [await machine.started(0), await machine.started(1), await machine.started(2)] as const;
     const operator = operatorOf(pods);
@@ -87,7 +88,7 @@ describe('an upgrade of real servers', { skip: noBefore }, () => {
   });
 
   test(`an unsupported upgrade from ${way} stops the pod and leaves its data untouched`, {
-    skip: opens ? 'the server can open that data' : false,
+    skip: opens ? notApplicable('the server can open that data') : false,
   }, async () => {
     const pod = await machine.pod(0);
     await pod.prepare(await machine.emptyData());

@@ -1,11 +1,11 @@
 /** Runs the programs of Percona Toolkit against a test's server. */
-import { execFile, spawnSync } from 'node:child_process';
+
+import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
+import { requires } from '../../../support/requires.ts';
 import type { Pod } from '../pod.ts';
 
-export const noToolkit =
-  spawnSync('pt-online-schema-change', ['--version']).status !== 0 &&
-  'pt-online-schema-change is not on the PATH (test/env/system.sh)';
+export const noToolkit = requires('pt-online-schema-change', '--version');
 
 /** Runs a program on a database or a table. Its version check is off, because that would call Percona. */
 async function runToolkit(pod: Pod, program: string, target: string, ...args: string[]): Promise<void> {
