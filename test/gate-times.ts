@@ -1,34 +1,34 @@
-/** Copies the times of the gate's last run into the repository, so that a commit shows what has grown. */
-import { existsSync, writeFileSync } from 'node:fs';
+/** Copies the times of the last run of .ci/run into the repository, so that a commit shows what has grown. */
+import { existsSync, readFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { Misused } from '../src/tools/script-cli-runner.ts';
-import { recordDurations } from './durations.ts';
-import { filesOf, SUITES } from './suites.ts';
+import { writeJson } from './support/json-file.ts';
+import { ROOT } from './support/run-files.ts';
 import { type Time, timesIn } from './support/time-log.ts';
+import { type Duration, recordDurations } from './table.ts';
 
-/**
- * Returns the seconds of each file that has passed, except those of `npm test`. A file that runs again on the
- * cluster keeps its first time, because the recorded times order the suites without a cluster.
- */
-export function durationsIn(times: readonly Time[]): Record<string, number> {
-  const slow = new Set(Object.keys(SUITES).flatMap((suite) => (suite === 'unit' ? [] : filesOf(suite))));
-  const files = times.filter(
-    ({ kind, name, outcome }) =>
-      kind === 'file' && outcome === 'passed' && (slow.has(name) || name.startsWith('test/e2e/')),
-  );
-  return Object.fromEntries(files.toReversed().map(({ name, seconds }) => [name, seconds]));
-}
+const RECORD = 'test/gate-times.json';
 
-/** Writes gate-times.json and durations.json from this log. Throws Misused unless it has a whole run. */
+/** Returns the duration of each file that has passed. */
+export const durationsIn = (times: readonly Time[]): readonly Duration[] =>
+  times
+    .filter(({ kind, outcome }) => kind === 'file' && outcome === 'passed')
+    .map(({ name, isShort = false, seconds }) => ({ file: name, isShort, seconds }));
+
+/** Writes gate-times.json and the seconds in levels.md. Throws Misused unless the log has a whole run. */
 export function recordGateTimes(log: string | undefined): void {
   const times = log && existsSync(log) ? timesIn(log) : [];
-  const ofKind = (wanted: Time['kind']) =>
-    times.filter(({ kind }) => kind === wanted).map(({ kind: _, ...time }) => time);
-  const [run] = ofKind('run');
+  const run = times.find(({ kind }) => kind === 'run');
   if (!run) throw new Misused('--record: no run of the gate has ended. Run .ci/run, then .ci/run --record');
-  const { name: commit, ...total } = run;
+  const inWords = ({ outcome, seconds, cpuSeconds }: Time) =>
+    `${outcome}, ${seconds} s, ${cpuSeconds} s of CPU`;
+  const ofKind = (wanted: Time['kind']) =>
+    Object.fromEntries(times.filter(({ kind }) => kind === wanted).map((time) => [time.name, inWords(time)]));
+  const [level = '', commit] = run.name.split(' ');
   const machine = `${cpus().length} cores, ${cpus()[0]?.model}`;
-  const recorded = { commit, machine, ...total, parts: ofKind('part'), steps: ofKind('step') };
-  writeFileSync(new URL('gate-times.json', import.meta.url), `${JSON.stringify(recorded, null, 2)}\n`);
+  writeJson(RECORD, {
+    ...JSON.parse(readFileSync(`${ROOT}/${RECORD}`, 'utf8')),
+    [level]: { commit, machine, total: inWords(run), parts: ofKind('part'), steps: ofKind('step') },
+  });
   recordDurations(durationsIn(times));
 }

@@ -19,11 +19,11 @@ export interface Result {
 
 export class Results {
   readonly #folder: string;
-  readonly #commit: string;
+  readonly commit: string;
 
   constructor(folder: string, commit: string) {
     mkdirSync(folder, { recursive: true });
-    [this.#folder, this.#commit] = [folder, commit];
+    [this.#folder, this.commit] = [folder, commit];
   }
 
   /** Returns the path of the step's checkpoint file, which the step gets as TEST_CHECKPOINT. */
@@ -38,7 +38,7 @@ export class Results {
 
   record(step: Step, { outcome, seconds, missing, failed = [] }: Omit<Result, 'commits'>): void {
     const earlier = this.of(step);
-    const commits = [...new Set([...(earlier?.commits ?? []), this.#commit])];
+    const commits = [...new Set([...(earlier?.commits ?? []), this.commit])];
     const result: Result = { outcome, seconds: seconds + (earlier?.seconds ?? 0), commits, missing, failed };
     const file = this.#fileOf(step);
     writeFileSync(`${file}.new`, JSON.stringify(result));
@@ -56,7 +56,7 @@ export class Results {
     const notes = [
       parts > 0 && `${parts} of its parts passed`,
       missing.length > 0 && `needs ${missing.join(', ')}`,
-      commits.some((commit) => commit !== this.#commit) && `ran at ${commits.join(', ')}`,
+      commits.some((commit) => commit !== this.commit) && `ran at ${commits.join(', ')}`,
     ].filter(Boolean);
     const time = seconds ? `${seconds.toFixed()} s` : '';
     const line = [`${outcome.padEnd(10)} ${time.padStart(7)}  ${nameOf(step)}`, ...notes].join('; ');

@@ -1,5 +1,6 @@
 /** Finds the installed servers and runs steps, for `test:all` and `test:changed`. */
-import { fork, spawnSync } from 'node:child_process';
+
+import { fork } from 'node:child_process';
 import { addAbortListener, once } from 'node:events';
 import { globSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -7,7 +8,9 @@ import project from '../package.json' with { type: 'json' };
 import { installationIn } from '../src/dev/fakes/processes/index.ts';
 import { compareVersions } from '../src/mysql/dialect-for-version.ts';
 import { Misused } from '../src/tools/script-cli-runner.ts';
+import { commitIn } from './changed/git.ts';
 import { buildImage, WORK } from './e2e/support/operator.ts';
+import { RECORD } from './full-run.ts';
 import { type Result, Results } from './results.ts';
 import { nameOf, type Server, type Step } from './steps.ts';
 import { ROOT, TOOL_IS_MISSING } from './support/run-files.ts';
@@ -32,13 +35,7 @@ export function serversIn(folders: readonly string[]): Server[] {
 }
 
 /** Opens the results in a folder below the root, for the current commit. */
-export function resultsIn(folder: string): Results {
-  const commit = spawnSync('git', ['describe', '--always', '--dirty'], {
-    cwd: ROOT,
-    encoding: 'utf8',
-  }).stdout;
-  return new Results(join(ROOT, folder), commit?.trim() ?? '');
-}
+export const resultsIn = (folder: string): Results => new Results(join(ROOT, folder), commitIn(ROOT, RECORD));
 
 /** Runs the steps in order and records their results. Returns whether a signal has interrupted them. */
 export async function runSteps(
@@ -64,8 +61,7 @@ export async function runSteps(
     results.record(step, { ...ended, seconds });
     logTime(process.env.TEST_TIMES, {
       kind: 'step',
-      // A long list of files is cut, because it would change with every new test.
-      name: nameOf(step).replace(/(--only=[^,]+)(,[^,]+){6,}/, '$1,…'),
+      name: nameOf(step, 'abridged'),
       outcome: ended.outcome,
       seconds: Math.round(seconds),
       cpuSeconds: Math.round(machineCpuSeconds() - cpuBefore),

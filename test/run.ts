@@ -3,11 +3,11 @@ import { existsSync, statfsSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import { join, matchesGlob } from 'node:path';
 import { Misused, runScriptCli, type Values, wholeNumber } from '../src/tools/script-cli-runner.ts';
-import { isShort, longestFirst, recordDurations } from './durations.ts';
 import { concurrencyOf, filesOf, SUITES } from './suites.ts';
 import { scaled } from './support/eventually.ts';
 import { temporaryFolder } from './support/folder.ts';
 import { conclude, runFiles } from './support/run-files.ts';
+import { type Duration, recordDurations, rowOf } from './table.ts';
 
 /** The test suites that need no real servers. `--only` searches the files of both, whichever one is run. */
 const ON_FAKES = ['unit', 'simulation'];
@@ -28,6 +28,11 @@ const together = (files: readonly string[]): readonly string[][] => {
   const groups = Map.groupBy(files, (file) => TOGETHER.find((pattern) => matchesGlob(file, pattern)));
   return TOGETHER.map((pattern) => groups.get(pattern)).filter((group) => group !== undefined);
 };
+
+/** A file without a recorded time counts as fairly long, because it does no harm to start a file early. */
+const DEFAULT_SECONDS = 60;
+/** A file of up to this many seconds may run beyond the usual number of processes while a core is idle. */
+const QUICK_SECONDS = 45;
 
 const TMPFS = '/dev/shm';
 const MIN_TMPFS_BYTES = 10 * 2 ** 30;
@@ -69,16 +74,24 @@ function onNextServer(files: readonly string[]): (file: string) => NodeJS.Proces
   return (file) => (files.includes(file) ? next : {});
 }
 
+/** Returns the pattern of the titles in a file's short form. */
+function shortFormOf(file: string): string {
+  const row = rowOf(file, true);
+  if (!row) throw new Misused(`--short: test/levels.md has no short form of ${file}`);
+  return row.titles.map((title) => title.replace(/[^\w ]/g, '\\$&')).join('|');
+}
+
 const helpOf = (suite: string): string => `npm run test:${suite} -- [options]
 
 Runs ${SUITES[suite]?.join(' and ')}${suite === 'unit' ? ', except the files of test:simulation' : ''}. Fails when a tool that a test needs is missing.
 
   --only NAME,...    only files called NAME.test.ts
   --on-next NAME,... run these files on the server in MYSQLD_NEXT_DIR, with MYSQLD_DIR as the one before it
+  --short NAME,...   of these files, run only the short form that test/levels.md names
   --name PATTERN     only tests whose name matches
   --concurrency N    processes at once (${concurrencyOf(suite)})
   --verbose          print each test with its time
-  --record           write the time of each file into test/durations.json, if all pass
+  --record           write the time of each file into test/levels.md, if all pass
   --help             this text
 
 SHARD=2/3 runs the second of every three files.`;
@@ -87,6 +100,7 @@ const OPTIONS = {
   suite: { type: 'string', default: 'unit' },
   only: { type: 'string' },
   'on-next': { type: 'string' },
+  short: { type: 'string' },
   name: { type: 'string' },
   concurrency: { type: 'string' },
   verbose: { type: 'boolean', default: false },
@@ -97,6 +111,7 @@ async function main({
   suite,
   only,
   'on-next': onNext,
+  short,
   name,
   concurrency,
   verbose,
@@ -110,31 +125,34 @@ async function main({
   const variablesOf = onNextServer(filesCalled('--on-next', onNext, all) ?? []);
   const [shard = 1, shards = 1] = process.env.SHARD?.split('/').map(Number) ?? [];
   const share = (chosen ?? all).filter((_, index) => index % shards === shard - 1);
-  const files = isOnFakes ? share : longestFirst(share);
+  const shortForms = new Map(filesCalled('--short', short, all)?.map((file) => [file, shortFormOf(file)]));
+  const secondsOf = (file: string) => rowOf(file, shortForms.has(file))?.seconds ?? DEFAULT_SECONDS;
+  // The longest files start first, so that none starts last and leaves the other processes idle.
+  const files = isOnFakes ? share : share.toSorted((a, b) => secondsOf(b) - secondsOf(a));
   if (suite === 'mysqld') makeServersCheap();
   // In this folder, test/mysqld/support/template.ts shares data directories among the test processes.
   using templates = temporaryFolder();
   process.env.TEST_TEMPLATES = templates.path;
   await useBundles(suite, templates.path);
-  const durations: Record<string, number> = {};
+  const durations: Duration[] = [];
   const code = conclude(
     await runFiles({
       files: isOnFakes && name === undefined ? together(files) : files,
       concurrency: wholeNumber('concurrency', concurrency ?? `${concurrencyOf(suite)}`),
-      isShort: (file) => suite === 'mysqld' && concurrency === undefined && isShort(file),
-      pattern: name,
+      isShort: (file) => suite === 'mysqld' && concurrency === undefined && secondsOf(file) <= QUICK_SECONDS,
+      patternOf: (file) => name ?? shortForms.get(file),
       timeout: scaled(900_000),
       isVerbose: verbose,
       variablesOf,
       onFileEnd: (file, milliseconds) => {
-        durations[file] = Math.ceil(milliseconds / 1_000);
+        durations.push({ file, isShort: shortForms.has(file), seconds: Math.ceil(milliseconds / 1_000) });
       },
     }),
   );
-  if (record && code === 0) recordDurations(durations);
+  if (record && name === undefined && code === 0) recordDurations(durations);
   if (suite === 'unit' && !process.send)
     console.log(
-      'Left out: most of the simulation, integration tests, benchmarks, real servers and the cluster (npm run test:all)',
+      'Left out: most of the simulation, integration tests, benchmarks, real servers and the cluster (npm run help)',
     );
   return code;
 }

@@ -1,6 +1,10 @@
-/** Defines the steps that `npm run test:all` runs. */
-import type project from '../package.json';
-import { FIRST_RELEASE_OF } from './support/release.ts';
+/** Turns rows of test/levels.md into steps: runs of an npm script, each on one MySQL version. */
+import { basename } from 'node:path';
+import project from '../package.json' with { type: 'json' };
+import { clusterFilesOf, FOLDERS, shortNamesIn } from './e2e/files.ts';
+import VERSIONS from './env/versions.json' with { type: 'json' };
+import { concurrencyOf, filesOf, SUITES } from './suites.ts';
+import { isFile, isShortForm, type Row } from './table.ts';
 
 export interface Step {
   readonly script: keyof typeof project.scripts;
@@ -28,72 +32,137 @@ export interface Parts {
   readonly cluster: readonly string[] | undefined;
 }
 
-export const only = (...names: readonly string[]): string => `--only=${names.join(',')}`;
+/** The series from which the real-server tests of each series migrate. */
+const SERIES_BEFORE: Readonly<Record<string, string>> = { '8.4': '8.0', '9.7': '8.4' };
 
-export const nameOf = ({ script, on, args = [] }: Step): string =>
-  [script, on, ...args.filter((arg) => /^--(from|only|sample)/.test(arg))].filter(Boolean).join(' ');
+/** The test files of each npm script. The contract tests belong to their suites without a cluster. */
+const FILES: ReadonlyMap<string, readonly string[]> = new Map([
+  ...Object.keys(SUITES).map((suite) => [`test:${suite}`, filesOf(suite)] as const),
+  ...Object.keys(FOLDERS).map(
+    (suite) => [`test:${suite}`, clusterFilesOf(suite, '*').filter((one) => one.includes('/e2e/'))] as const,
+  ),
+]);
 
-export function onServer(
-  server: Server | undefined,
-  before: Server | undefined,
-  script: Step['script'],
-  ...args: string[]
-): Step {
-  if (!server) return { script, needs: 'server', args, missing: ['real servers (test/env/mysql.sh)'] };
-  const env = { MYSQLD_DIR: server.folder, ...(before && { MYSQLD_BEFORE_DIR: before.folder }) };
-  return { script, on: server.version, needs: 'server', args, env };
+const isScript = (name: string | undefined): name is Step['script'] =>
+  name !== undefined && Object.hasOwn(project.scripts, name);
+
+export function scriptOf(row: Row): Step['script'] {
+  const name = isFile(row)
+    ? [...FILES].find(([, files]) => files.includes(row.test))?.[0]
+    : row.test.split(' ')[0];
+  if (!isScript(name)) throw new Error(`test/levels.md: ${row.test} is no test file and no npm script`);
+  return name;
 }
 
-export function onImage(
-  { images, cluster }: Parts,
-  image: string,
-  script: Step['script'],
-  ...args: string[]
-): Step {
-  const next = images[images.indexOf(image) + 1] ?? image;
+export const needsCluster = (row: Row): boolean => scriptOf(row).replace('test:', '') in FOLDERS;
+
+/** Returns the seconds that these rows add to a run on two cores, where the files of a suite overlap. */
+export const secondsFor = (rows: readonly Row[]): number =>
+  rows.reduce((sum, row) => {
+    const atOnce = isFile(row) && !needsCluster(row) ? concurrencyOf(scriptOf(row).replace('test:', '')) : 1;
+    return sum + (row.seconds ?? 0) / atOnce;
+  }, 0);
+
+/** Names a step. An abridged name cuts a long list of files, which would change with every new test. */
+export function nameOf({ script, on, args = [] }: Step, form?: 'abridged'): string {
+  const shown = args.filter((arg) => /^--(from|only|short|sample)/.test(arg));
+  const name = [script, on, ...shown].filter(Boolean).join(' ');
+  return form ? name.replace(/(=[^, ]+)(,[^, ]+){6,}/g, '$1,…') : name;
+}
+
+/** Returns the steps that run these rows on their first MySQL version, or on all, in the order of the rows. */
+export function stepsFor(rows: readonly Row[], parts: Parts, versions: 'first' | 'all'): readonly Step[] {
+  const runs = rows.flatMap((row) => {
+    const all = row.versions.length > 0 ? row.versions : [undefined];
+    return all.slice(0, versions === 'first' ? 1 : undefined).map((series) => ({ row, series }));
+  });
+  const groups = Map.groupBy(runs, ({ row, series }) =>
+    [isFile(row) ? scriptOf(row) : row.test, series, row.from, row.isUntimed].join(),
+  );
+  return [...groups.values()].flatMap((group) => {
+    const [first] = group;
+    if (!first) return [];
+    const { row, series } = first;
+    const step = { script: scriptOf(row), args: argsFor(row, group) };
+    if (series) return needsCluster(row) ? onImage(step, series, parts) : onServer(step, series, parts);
+    return row.isUntimed || step.script === 'test:simulation' ? step : { ...step, needs: 'cpu' };
+  });
+}
+
+function argsFor(first: Row, group: readonly { row: Row }[]): readonly string[] {
+  if (!isFile(first)) return first.test.split(' ').slice(1);
+  const script = scriptOf(first);
+  const rows = group.map(({ row }) => row);
+  const short = rows.filter(isShortForm);
+  const from = first.from ? [`--from=${first.from}`] : [];
+  if (short.length === 0 && rows.length === FILES.get(script)?.length) return from;
+  const option = (name: string, values: readonly string[]) =>
+    values.length > 0 ? [`--${name}=${[...new Set(values)].join()}`] : [];
+  const nameOfFile = ({ test }: Row) => basename(test, '.test.ts');
+  if (script !== 'test:mysql')
+    return [...from, ...option('only', rows.map(nameOfFile)), ...option('short', short.map(nameOfFile))];
+  const titles = rows.flatMap((row) => (isShortForm(row) ? row.titles : shortNamesIn(row.test)));
+  return option('only', titles);
+}
+
+/** Puts a step on the server of this series. No other series is substituted, except any 9.x for 9.7. */
+function onServer(step: Step, series: string, { servers }: Parts): Step {
+  const serverOf = (wanted: string) =>
+    servers.findLast(({ version }) => version.startsWith(wanted === '9.7' ? '9.' : `${wanted}.`));
+  const pinned = (wanted: string) => new Map(Object.entries(VERSIONS)).get(wanted) ?? wanted;
+  const wanted = [series, SERIES_BEFORE[series]].filter((one) => one !== undefined);
+  const [tested, before] = wanted.map(serverOf);
   return {
-    script,
-    on: image,
-    needs: 'cluster',
-    args: [...(cluster ?? []), `--mysql-image=${image}`, `--next-mysql-image=${next}`, ...args],
-    missing: cluster ? [] : ['a cluster (test/env/kind.sh, --kubeconfig)'],
+    ...step,
+    on: tested?.version ?? pinned(series),
+    needs: 'server',
+    env: { MYSQLD_DIR: tested?.folder, MYSQLD_BEFORE_DIR: before?.folder },
+    missing: wanted.flatMap((one) =>
+      serverOf(one) ? [] : `MySQL ${pinned(one)} (test/env/mysql.sh ${one})`,
+    ),
   };
 }
 
-const oldest = (steps: Step[]): Step[] => steps.slice(0, 1);
-const newest = (steps: Step[]): Step[] => steps.slice(-1);
+/** Puts a step on the image whose tag names this series, or else its major version if that is 9. */
+function onImage(step: Step, series: string, { images, cluster }: Parts): Step {
+  const tagOf = (image: string) => image.replace(/@.*/, '').replace(/.*:/, '').replace('-', '.');
+  const found = images.findLast((one) => `${tagOf(one)}.`.startsWith(series === '9.7' ? '9.' : `${series}.`));
+  const image = found ?? `mysql:${series}`;
+  const next = images[images.indexOf(image) + 1] ?? image;
+  return {
+    ...step,
+    on: image,
+    needs: 'cluster',
+    args: [...(cluster ?? []), `--mysql-image=${image}`, `--next-mysql-image=${next}`, ...(step.args ?? [])],
+    missing: [
+      ...(cluster ? [] : ['a cluster (test/env/kind.sh, --kubeconfig)']),
+      ...(found ? [] : [`an image with the tag ${series} (--mysql-images)`]),
+    ],
+  };
+}
 
-export function everything(parts: Parts): readonly Step[] {
-  const servers = parts.servers.length > 0 ? parts.servers : [undefined];
-  const server = (script: Step['script']) =>
-    servers.map((one, index) => onServer(one, servers[index - 1], script));
-  const image = (script: Step['script'], ...args: string[]) =>
-    parts.images.map((one) => onImage(parts, one, script, ...args));
-  return [
-    { script: 'test:unit', needs: 'cpu' },
-    { script: 'test:simulation' },
-    { script: 'test:integration', needs: 'cpu' },
-    { script: 'plans' },
-    { script: 'soak', needs: 'cpu' },
-    // Mutation testing needs a real MySQL server. Without one, the tests of the pod scripts are skipped, and
-    // the bugs injected into those scripts go undetected.
-    ...newest(server('mutants')),
-    ...oldest(server('test:tools')),
-    ...server('test:mysqld'),
-    ...server('test:apps'),
-    ...newest(server('test:register')),
-    ...newest(image('test:cluster')),
-    ...image('test:mysql'),
-    ...image('test:upgrade', `--from=${FIRST_RELEASE_OF.tenants}`),
-    ...newest(image('test:upgrade', only('compatibility', 'modes', 'upgrade'))),
-    ...newest(
-      image('test:upgrade', `--from=${FIRST_RELEASE_OF.modes}`, only('compatibility', 'modes', 'mixed')),
-    ),
-    ...newest(image('test:upgrade', `--from=${FIRST_RELEASE_OF.drops}`, only('compatibility'))),
-    ...newest(image('test:upgrade', `--from=${FIRST_RELEASE_OF.bucket}`, only('compatibility'))),
-    ...newest(image('test:upgrade', `--from=${FIRST_RELEASE_OF.volumes}`, only('volumes'))),
-    ...newest(image('test:monitoring')),
-  ];
+/**
+ * Joins the steps of the real-server tests on 8.4 and on 9.7, so that no core idles while the last files of
+ * the first one end. If only one of them is here or can run, the steps stay as they are.
+ */
+export function inOneQueue(steps: readonly Step[]): readonly Step[] {
+  const runnable = steps.filter(({ script, missing }) => script === 'test:mysqld' && !missing?.length);
+  const [older, newer] = ['8.4.', '9.'].map((series) => runnable.find(({ on }) => on?.startsWith(series)));
+  if (!older || !newer) return steps;
+  const namesIn = (option: string, ...of: readonly Step[]) =>
+    of.flatMap(({ args = [] }) => args.find((arg) => arg.startsWith(option))?.slice(option.length) ?? []);
+  const short = namesIn('--short=', older, newer);
+  const joined: Step = {
+    ...older,
+    on: `${older.on} and ${newer.on}`,
+    args: [
+      `--only=${namesIn('--only=', older, newer)}`,
+      `--on-next=${namesIn('--only=', newer)}`,
+      ...(short.length > 0 ? [`--short=${short}`] : []),
+    ],
+    env: { ...older.env, MYSQLD_NEXT_DIR: newer.env?.MYSQLD_DIR },
+  };
+  return steps.filter((step) => step !== newer).map((step) => (step === older ? joined : step));
 }
 
 /** Returns every `count`th step, starting with step number `index`, counted from 1. */

@@ -10,7 +10,7 @@ jobs:
   test:
     permissions:
       contents: read
-    uses: ./.github/workflows/test.yaml
+    uses: ./.github/workflows/schedule.yaml
 
   release:
     needs: test

@@ -5,16 +5,17 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import { Misused, runScriptCli, type Values } from '../../src/tools/script-cli-runner.ts';
-import { localSteps } from '../gate.ts';
+import { gateSteps } from '../gate.ts';
 import { installedServers, resultsIn, runSteps, serversIn } from '../run-steps.ts';
-import { nameOf, type Step } from '../steps.ts';
+import { nameOf, needsCluster, type Step, secondsFor } from '../steps.ts';
 import { ROOT, TOOL_IS_MISSING } from '../support/run-files.ts';
+import { ROWS, type Row, withoutRepeats } from '../table.ts';
 import { changedFiles } from './git.ts';
-import { estimatedMinutes, type Plan, planFor } from './plan.ts';
+import { rowsSelectedBy } from './select.ts';
 
 const HELP = `npm run test:changed -- [options]
 
-Runs npm test, and then the tests that test/changed/folders.ts lists for the changed files.
+Runs npm test, and then the tests that test/levels.md lists for the changed files.
 Exits with 1 if a test fails, and with ${TOOL_IS_MISSING} if a server or tool is missing. It never uses a cluster.
 
   --base REF            compare the working tree with the commit at which it branched off REF (main)
@@ -30,6 +31,8 @@ const OPTIONS = {
   'dry-run': { type: 'boolean', default: false },
 } as const;
 
+const NPM_TEST_SECONDS = 120;
+
 function pathFromRoot(path: string): string {
   const fromRoot = relative(ROOT, resolve(ROOT, path));
   if (fromRoot === '' || fromRoot.startsWith('..') || !existsSync(resolve(ROOT, path)))
@@ -41,10 +44,13 @@ function printList(title: string, lines: readonly string[]): void {
   if (lines.length > 0) console.log([`\n${title}:`, ...lines].join('\n  '));
 }
 
-function printOmissions({ excluded, onCluster }: Plan, steps: readonly Step[]): void {
+function printOmissions(omitted: readonly Row[], steps: readonly Step[]): void {
+  const testsOf = (onCluster: boolean) => [
+    ...new Set(omitted.filter((row) => needsCluster(row) === onCluster).map(({ test }) => test)),
+  ];
   const blocked = steps.filter(({ missing }) => missing?.length);
-  printList('Related, but excluded from the gate (name one in --paths to run it)', excluded);
-  printList('Related, but only run on a cluster', onCluster);
+  printList('Related, but only in the full run (name one in --paths to run it)', testsOf(false));
+  printList('Related, but only run on a cluster', testsOf(true));
   printList(
     'Cannot run on this machine',
     blocked.map((step) => `${nameOf(step)} needs ${step.missing?.join(', ')}`),
@@ -54,7 +60,10 @@ function printOmissions({ excluded, onCluster }: Plan, steps: readonly Step[]): 
 /** Runs `npm test` and then these steps, and returns the exit code. */
 async function run(steps: readonly Step[]): Promise<number> {
   if (spawnSync('npm', ['test'], { cwd: ROOT, stdio: 'inherit' }).status !== 0) {
-    printList('Not run, because npm test failed', steps.map(nameOf));
+    printList(
+      'Not run, because npm test failed',
+      steps.map((step) => nameOf(step)),
+    );
     return 1;
   }
   const results = resultsIn('.cache/changed');
@@ -71,20 +80,25 @@ async function run(steps: readonly Step[]): Promise<number> {
 
 async function main({ base, paths, mysqld, 'dry-run': isDryRun }: Values<typeof OPTIONS>): Promise<number> {
   const changed = paths?.split(',').map(pathFromRoot) ?? changedFiles(ROOT, base);
-  const plan = planFor(changed);
-  const steps = localSteps(serversIn(mysqld?.split(',') ?? installedServers()), (file) =>
-    plan.files.includes(file),
-  );
+  const selected = rowsSelectedBy(changed);
+  const runs = (row: Row) => !needsCluster(row) && (row.level !== 'full' || changed.includes(row.test));
+  const rows = withoutRepeats(ROWS.filter((row) => selected.includes(row) && runs(row)));
+  const servers = serversIn(mysqld?.split(',') ?? installedServers());
+  const steps = gateSteps(rows, { servers, images: [], cluster: undefined });
+  const minutes = Math.ceil((NPM_TEST_SECONDS + secondsFor(rows)) / 60);
   const runnable = steps.filter(({ missing }) => !missing?.length);
   if (changed.length === 0)
     console.log(`No file differs from ${base}. Use --base to name an earlier commit.`);
   printList('Changed', changed);
-  printList(`Plan (about ${estimatedMinutes(plan.files)} minutes on two cores)`, [
+  printList(`Plan (about ${minutes} minutes on two cores)`, [
     'npm test',
-    ...steps.map(nameOf),
+    ...steps.map((step) => nameOf(step)),
   ]);
   const code = isDryRun ? 0 : await run(runnable);
-  printOmissions(plan, steps);
+  printOmissions(
+    selected.filter((row) => !runs(row)),
+    steps,
+  );
   return code === 0 && !isDryRun && runnable.length < steps.length ? TOOL_IS_MISSING : code;
 }
 

@@ -128,7 +128,12 @@ async function main(values: Values<typeof OPTIONS>): Promise<number> {
     const pattern = selectsTests(values.suite, values.only) ? `^(${names.join('|')})` : undefined;
     // Only the contract tests can run in parallel, because the others disturb the operator that they share.
     const concurrency = isContract ? 3 : 1;
-    tally = await runFiles({ files: [...new Set(files)], concurrency, pattern, isVerbose: true });
+    tally = await runFiles({
+      files: [...new Set(files)],
+      concurrency,
+      patternOf: () => pattern,
+      isVerbose: true,
+    });
   } finally {
     await log.stop();
     if (isContract) await kubectl('apply', '-k', suite.overlay);

@@ -37,7 +37,7 @@ export KUBECONFIG=$cache/kind.kubeconfig # never the cluster that the user works
   curl -fsSL "$KOURIER/kourier.yaml" | sed 's/type: LoadBalancer/type: ClusterIP/' | kubectl apply -f -
   kubectl wait deployment --all --all-namespaces --for=condition=Available --timeout=300s
   # now, so that no download counts against the timeout of a test
-  for image in mysql:8.4 mysql:9 mysql:9.7 versity/versitygw:v1.8.0; do
+  for image in mysql:8.4 mysql:9.7 versity/versitygw:v1.8.0; do
     for node in control-plane worker; do docker exec "$NAME-$node" crictl pull "$image"; done
   done
 } >&2

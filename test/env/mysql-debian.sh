@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
 # mysql-debian.sh VERSION, for mysql.sh. Unpacks Debian unstable's server with all its libraries, and leaves the system's packages alone.
-# Unstable keeps one version only. For an earlier one, set DEBIAN_MIRROR to a dated snapshot of Debian's archive.
+# It uses DEBIAN_MIRROR, else the system's Debian mirror, else SNAPSHOT. Unstable keeps one version only, but a snapshot stays as it is.
 set -euo pipefail
 # shellcheck source=test/env/conda.sh
 . "$(dirname "$0")/conda.sh"
+SNAPSHOT=https://snapshot.debian.org/archive/debian/20261031T000000Z/ # a day on which unstable had the version of versions.json
 version=$1 folder=$TEST_TOOLS/${1%.*}/bin
 libraries=$folder/root/usr/lib/$(uname -m)-linux-gnu
 
@@ -25,15 +26,14 @@ if [ "$(cat "$folder/.fetched" 2>/dev/null)" = "$version" ]; then
   use_glibc_allocator
   exit 0
 fi
-fail() { echo "MySQL $version: $1. Set DEBIAN_MIRROR to a Debian archive whose unstable has it" >&2; exit 1; }
+fail() { echo "MySQL $version: $1. Set DEBIAN_MIRROR to a Debian archive whose unstable has it, such as $SNAPSHOT" >&2; exit 1; }
 
 # shellcheck disable=SC2016 # apt's own placeholder
 mirror=${DEBIAN_MIRROR:-$(apt-get indextargets --no-release-info --format '$(REPO_URI)' | sed -n '\,/debian/$,p' | tail -n 1)} || :
-[ -n "$mirror" ] || fail 'this system has no apt with a Debian mirror'
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 mkdir -p "$work"/{lists,archives}/partial
-echo "deb [check-valid-until=no signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror unstable main" >"$work/unstable.list"
+echo "deb [check-valid-until=no signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] ${mirror:-$SNAPSHOT} unstable main" >"$work/unstable.list"
 # with an empty status, apt takes nothing for installed and downloads every dependency
 apt=(apt-get -qq -o Dir::State::status=/dev/null -o Dir::State="$work" -o Dir::Cache="$work" -o Debug::NoLocking=true
   -o Dir::Etc::SourceList="$work/unstable.list" -o Dir::Etc::SourceParts=/dev/null -o APT::Sandbox::User="$(id -un)")

@@ -1,20 +1,24 @@
 #!/usr/bin/env bash
 # Installs Chromium, sysbench, Percona Toolkit, skopeo, promtool and docker-registry with apt, unless they are on the PATH. That needs root.
-# Run tools.sh first.
+# Usage: test/env/system.sh [PROGRAM:PACKAGE]...      installs those packages too. Run tools.sh first.
 set -euo pipefail
 # shellcheck source=test/env/conda.sh
 . "$(dirname "$0")/conda.sh"
 PATH=$PATH:$TEST_TOOLS/tools/bin
-! hash chromium sysbench pt-online-schema-change skopeo promtool docker-registry 2>/dev/null || exit 0
+packages=()
+# A test runs skopeo as the user nobody, who may be unable to read TEST_TOOLS
+for pair in chromium:chromium sysbench:sysbench pt-online-schema-change:percona-toolkit skopeo:skopeo "$@"; do
+  hash "${pair%%:*}" 2>/dev/null || packages+=("${pair#*:}")
+done
+# mysql-debian.sh checks its downloads with Debian's keys, which Ubuntu does not install
+if hash apt-get 2>/dev/null && [ ! -e /usr/share/keyrings/debian-archive-keyring.gpg ]; then packages+=(debian-archive-keyring); fi
+if [ ${#packages[@]} = 0 ] && hash promtool docker-registry 2>/dev/null; then exit 0; fi
 if [ "$EUID" != 0 ] || ! hash apt-get 2>/dev/null; then
-  echo 'put chromium, sysbench, pt-online-schema-change, skopeo, promtool and docker-registry on the PATH, or run this as root on Debian' >&2
+  echo "put the programs of ${packages[*]} promtool and docker-registry on the PATH, or run this as root on Debian or Ubuntu" >&2
   exit 1
 fi
 apt-get update -qq
-hash chromium sysbench 2>/dev/null || apt-get install -qq --no-install-recommends chromium sysbench >/dev/null
-hash pt-online-schema-change 2>/dev/null || apt-get install -qq --no-install-recommends percona-toolkit >/dev/null
-# A test runs skopeo as the user nobody, who may be unable to read TEST_TOOLS
-hash skopeo 2>/dev/null || apt-get install -qq --no-install-recommends skopeo >/dev/null
+apt-get install -qq --no-install-recommends "${packages[@]}" >/dev/null
 "$(dirname "$0")/registry.sh"
 ! hash promtool 2>/dev/null || exit 0
 # Prometheus is only unpacked: installed, it would start a server

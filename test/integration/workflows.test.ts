@@ -9,9 +9,10 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { parse } from 'yaml';
 import project from '../../package.json' with { type: 'json' };
-import { everything, shardOf } from '../steps.ts';
+import { shardOf, stepsFor } from '../steps.ts';
 import { temporaryFolder } from '../support/folder.ts';
 import { requires } from '../support/requires.ts';
+import { ROWS, withoutRepeats } from '../table.ts';
 
 const run = promisify(execFile);
 const ACTIONLINT = process.env.ACTIONLINT ?? 'actionlint';
@@ -20,6 +21,7 @@ const cwd = fileURLToPath(new URL('../..', import.meta.url));
 const text = globSync(`${cwd}.github/workflows/*.yaml`)
   .map((file) => readFileSync(file, 'utf8'))
   .join('\n');
+const workflow = (name: string) => parse(readFileSync(`${cwd}.github/workflows/${name}.yaml`, 'utf8'));
 
 describe('the workflows', () => {
   test('the GitHub workflows pass actionlint, and their scripts pass shellcheck where it is installed', {
@@ -39,23 +41,33 @@ describe('the workflows', () => {
   });
 
   test('the scheduled GitHub workflow runs every step of test:all, with at most two steps in a job', () => {
-    const { jobs } = parse(readFileSync(`${cwd}.github/workflows/schedule.yaml`, 'utf8'));
-    const servers = ['8.0', '8.4', '9'].map((version) => ({ version, folder: version }));
-    const all = everything({ servers, images: ['8.4', '9.7'], cluster: [] });
-    for (const only of ['local', 'cluster']) {
-      const steps = all.filter(({ needs }) => (needs === 'cluster') === (only === 'cluster'));
-      const shards: readonly number[] = jobs[only].strategy.matrix.shard;
-      const shares = shards.map((shard) => shardOf(steps, shard, shards.length));
-      assert.deepEqual(new Set(shares.flat()), new Set(steps));
-      assert.ok(
-        shares.every(({ length }) => length <= 2),
-        `add a shard to the job ${only}`,
-      );
-    }
+    const steps = stepsFor(withoutRepeats(ROWS), { servers: [], images: [], cluster: [] }, 'all');
+    const shards: readonly number[] = workflow('schedule').jobs.full.strategy.matrix.shard;
+    const shares = shards.map((shard) => shardOf(steps, shard, shards.length));
+    assert.deepEqual(new Set(shares.flat()), new Set(steps));
+    assert.ok(
+      shares.every(({ length }) => length <= 2),
+      'add a shard to schedule.yaml',
+    );
   });
 
-  test('a GitHub workflow runs the tests that CI requires on the official images mysql:8.4 and mysql:9', () => {
-    assert.match(text.replaceAll('\\\n', ''), /--gate .*--mysql-images mysql:8\.4,mysql:9$/m);
+  test('GitHub runs the gate for a pull request, and everything each night and before a release', () => {
+    const [gate, full, release] = ['test', 'schedule', 'release'].map(workflow);
+    assert.ok('pull_request' in gate.on);
+    assert.match(gate.jobs.gate.steps.at(-1).run, / \.ci\/run$/);
+    assert.match(full.on.schedule[0].cron, /^\d+ \d+ \* \* \*$/);
+    assert.match(full.jobs.full.steps.at(-1).run, / \.ci\/run --full --shard /);
+    assert.ok('workflow_call' in full.on);
+    assert.equal(release.jobs[release.jobs.release.needs].uses, './.github/workflows/schedule.yaml');
+  });
+
+  test('on kind, the gate runs on the official images mysql:8.4 and mysql:9.7, which kind.sh pulls', async () => {
+    const { stdout } = await run(process.execPath, ['test/all.ts', '--core', '--only=cluster', '--list'], {
+      cwd,
+    });
+    const images = stdout.match(/(?<= )mysql:\S+/g) ?? [];
+    assert.deepEqual(images, ['mysql:8.4', 'mysql:9.7']);
+    assert.ok(readFileSync(`${cwd}test/env/kind.sh`, 'utf8').includes(`for image in ${images.join(' ')} `));
   });
 
   test("the release workflow links its notes to the tag's own docs, with absolute URLs", async () => {

@@ -1,46 +1,43 @@
-/** Checks that `npm run test:changed` selects the right tests, and that its tables name existing paths. */
+/** Checks that `npm run test:changed` and the gate find the changed files, and select their tests. */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { TESTS_BY_PATH } from '../changed/folders.ts';
-import { changedFiles } from '../changed/git.ts';
-import { planFor } from '../changed/plan.ts';
-import { DURATIONS } from '../durations.ts';
+import { changedFiles, commitIn, filesByCommit, isAncestor } from '../changed/git.ts';
+import { rowsSelectedBy } from '../changed/select.ts';
 import { temporaryFolder } from '../support/folder.ts';
 import { requires } from '../support/requires.ts';
 import { ROOT } from '../support/run-files.ts';
 
-test('each path in test/changed/folders.ts and test/durations.json exists', () => {
-  const paths = [...Object.entries(TESTS_BY_PATH).flat(2), ...Object.keys(DURATIONS)];
+const testsOf = (...changed: string[]) => rowsSelectedBy(changed).map((row) => row.test);
+
+test('a changed source file selects the tests of its nearest folder first, and then those of the parents', () => {
+  const [nearest, ...others] = testsOf('src/mysql/full-text/new/a.ts');
+  assert.equal(nearest, 'test/mysqld/backup/full-text.test.ts');
+  assert.deepEqual(others, testsOf('src/mysql/a.ts'));
+  assert.deepEqual(testsOf('src/mysql/full-text-2/a.ts'), testsOf('src/mysql/a.ts'));
+});
+
+test('a change of the undo selects its tests on real servers, and no others', () =>
   assert.deepEqual(
-    paths.filter((path) => !existsSync(join(ROOT, path))),
-    [],
-  );
-});
+    testsOf('src/undo/apply/send-rows.ts').sort(),
+    ['undo-failover', 'undo-oracle', 'undo'].map((name) => `test/mysqld/undo/${name}.test.ts`),
+  ));
 
-test('for a changed source file, npm run test:changed selects the tests that its folder table lists for the nearest parent folder', () => {
-  assert.deepEqual(planFor(['src/mysql/full-text/new/a.ts']).files, ['test/mysqld/backup/full-text.test.ts']);
-  assert.deepEqual(planFor(['src/mysql/full-text-2/a.ts']), planFor(['src/mysql/a.ts']));
-});
-
-test('npm run test:changed selects a changed test file even if CI does not require that test, and ignores a deleted test file', () => {
-  const file = 'test/mysqld/sleep/stopped.test.ts';
-  assert.deepEqual(planFor([file, 'src/pooler/deleted.test.ts']), {
-    files: [file],
-    excluded: [],
-    onCluster: [],
-  });
+test('npm run test:changed selects a changed test file even if only the full run has it, and ignores a deleted test file', () => {
+  const file = 'test/mysqld/backup/archive-many.test.ts';
+  assert.deepEqual(testsOf(file, 'src/pooler/deleted.test.ts'), [file]);
+  assert.match(dryRun(file).stdout, /Plan .*\n {2}npm test\n {2}test:mysqld .*--only=archive-many\n/);
 });
 
 test('test:changed selects the tests that import a changed support file, even indirectly', () => {
-  const { files } = planFor(['test/mysqld/support/template.ts']);
+  const files = testsOf('test/mysqld/support/template.ts');
   assert.ok(files.includes('test/mysqld/accounts/tls.test.ts'));
   assert.ok(!files.includes('test/integration/help.test.ts'));
 });
 
-test('test:changed counts moved, uncommitted and untracked files as changed', {
+test('test:changed and the gate count moved, uncommitted and untracked files as changed', {
   skip: requires('git', '--version'),
 }, () => {
   using folder = temporaryFolder();
@@ -63,6 +60,13 @@ test('test:changed counts moved, uncommitted and untracked files as changed', {
   for (const name of ['edited', 'new ü']) writeFileSync(join(folder.path, name), 'changed');
   assert.deepEqual(changedFiles(folder.path, 'main'), ['edited', 'from', 'to', 'new ü']);
   assert.throws(() => changedFiles(folder.path, 'absent'), /Cannot compare with absent/);
+
+  git('commit -m three edited');
+  assert.deepEqual(filesByCommit(folder.path, 'main'), [['new ü'], ['edited'], ['from', 'to']]);
+  assert.throws(() => filesByCommit(folder.path, 'absent'), /git fetch --unshallow/);
+  assert.deepEqual([isAncestor(folder.path, 'main'), isAncestor(folder.path, 'absent')], [true, false]);
+  assert.match(commitIn(folder.path, 'new ü'), /^\w{8}$/);
+  assert.match(commitIn(folder.path, 'another'), /^\w{8}-dirty$/);
 });
 
 function dryRun(paths: string) {
@@ -76,11 +80,11 @@ function dryRun(paths: string) {
 }
 
 test('test:changed --dry-run prints its plan, and each related test that would not run', () => {
-  const { status, stdout } = dryRun('src/doorbell/');
+  const { status, stdout } = dryRun('src/doorbell/,src/backup/store');
   assert.equal(status, 0);
-  assert.match(stdout, /Plan \(about \d+ minutes.*\n {2}npm test\n {2}test:mysqld .*start-sleep/);
-  assert.match(stdout, /excluded from the gate.*\n {2}test\/mysqld\/sleep\//);
-  assert.match(stdout, /on a cluster:\n {2}test\/e2e\/faults\/sleep\.test\.ts/);
+  assert.match(stdout, /Plan \(about \d+ minutes.*\n {2}npm test\n( {2}.*\n)* {2}test:mysqld .*start-sleep/);
+  assert.match(stdout, /only in the full run.*\n {2}test\/mysqld\/backup\/archive-memory/);
+  assert.match(stdout, /on a cluster:\n( {2}.*\n)* {2}test\/e2e\/faults\/sleep\.test\.ts/);
   assert.match(stdout, /Cannot run on this machine:\n.* needs MySQL 8\.4/);
 });
 

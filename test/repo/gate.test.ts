@@ -1,38 +1,32 @@
-/**
- * Checks that the gate, the set of tests that CI requires, covers the guarantees in
- * docs/design/failure-model.md on the MySQL versions named there.
- */
+/** Checks the plan of the gate, and the steps into which the gate and the full run turn their rows. */
 import assert from 'node:assert/strict';
-import { globSync, readFileSync } from 'node:fs';
-import { basename, join, matchesGlob } from 'node:path';
+import { globSync } from 'node:fs';
+import { basename } from 'node:path';
 import { test } from 'node:test';
-import { clusterFilesOf, shortNamesIn } from '../e2e/files.ts';
-import { gate, inOneQueue, ON_9_7, UNTIMED } from '../gate.ts';
-import { EXCLUDED_FAULTS, EXCLUDED_FILES } from '../gate-exclusions.ts';
-import { durationsIn } from '../gate-times.ts';
-import { nameOf, type Step } from '../steps.ts';
+import { clusterFilesOf } from '../e2e/files.ts';
+import { BUDGET_SECONDS, CORE, gateSteps, planGate } from '../gate.ts';
+import { inOneQueue, nameOf, type Step, secondsFor, stepsFor } from '../steps.ts';
 import { filesOf } from '../suites.ts';
 import { ROOT } from '../support/run-files.ts';
+import { isFile, isShortForm, ROWS, type Row, rowOf, withoutRepeats } from '../table.ts';
 
-/**
- * The faults that need no gating test, because they concern status wording or capacity, not data or access.
- */
-const EXEMPT = ['A bootstrap or join fails, also after its reconcile', '200 clusters call at once'];
+const partsWith = (...versions: string[]) => ({
+  servers: versions.map((version) => ({ version, folder: `/${version}` })),
+  images: ['mysql:8.0', 'mysql:8.4', 'mysql:9.7'],
+  cluster: [],
+});
+const PARTS = partsWith('8.0.33', '8.4.2', '9.6.0', '9.7.4');
+const EVERYTHING = ['crds', 'docs', 'functions', 'knative', 'package.json', 'src', 'test'];
+/** All that the gate can run, as after a change of everything and with an unlimited budget. */
+const GATED = planGate([EVERYTHING], Number.POSITIVE_INFINITY).rows;
+const STEPS = gateSteps(GATED, PARTS);
 
-const gateWith = (...versions: string[]) =>
-  gate({
-    servers: versions.map((version) => ({ version, folder: `/${version}` })),
-    images: ['mysql:8.0', 'mysql:8.4', 'mysql:9.7'],
-    cluster: [],
-  });
-const STEPS = gateWith('8.0.33', '8.4.2', '9.6.0', '9.7.4');
-
-function filesIn({ script, args = [], needs }: Step): readonly string[] {
+function filesIn({ script, args = [], needs }: Step, option = '--only='): readonly string[] {
   const suite = script.replace('test:', '');
-  const all = filesOf(suite);
+  const all = needs === 'cluster' ? clusterFilesOf(suite, '*') : filesOf(suite);
   const names = args
-    .find((arg) => arg.startsWith('--only='))
-    ?.slice('--only='.length)
+    .find((arg) => arg.startsWith(option))
+    ?.slice(option.length)
     .split(',');
   if (!names) return all;
   return names.flatMap((name) => {
@@ -44,79 +38,94 @@ function filesIn({ script, args = [], needs }: Step): readonly string[] {
     return files;
   });
 }
+const filesOfAll = (steps: readonly Step[]) => steps.flatMap((step) => filesIn(step));
+const testsIn = (rows: readonly Row[]) => rows.filter(isFile).map((row) => row.test);
+const addedBy = (rows: readonly Row[]) => testsIn(rows.filter((row) => !CORE.includes(row)));
 
-const GUARANTEES = readFileSync(join(ROOT, 'docs/design/failure-model.md'), 'utf8')
-  .split('\n')
-  .filter((line) => /^\|(?!-| Fault | Request | Act )/.test(line))
-  .map((line) => line.split('|').map((cell) => cell.trim()))
-  .map((cells) => ({ fault: cells[1], tests: cells.at(-2)?.match(/[^`]+\.test\.ts/g) ?? [] }));
+test('without a change, the gate is the core', () =>
+  assert.deepEqual(planGate([[]]), { rows: CORE, overBudget: [], onlyInFullRun: [] }));
 
-function faultsOutside(steps: readonly Step[]) {
-  const gated = [...filesOf('unit'), ...steps.flatMap(filesIn)];
-  const isGated = (cited: string) =>
-    cited.includes('*') ? gated.some((file) => matchesGlob(file, cited)) : gated.includes(cited);
-  return GUARANTEES.filter(({ tests }) => !tests.some(isGated)).map(({ fault }) => fault);
-}
-
-test('each guarantee about data or access in failure-model.md cites a test that the CI gate runs', () => {
-  assert.deepEqual(faultsOutside(STEPS), EXEMPT);
+test('after a change of the undo, the gate runs its whole files in place of their short forms', () => {
+  const { rows, overBudget } = planGate([['src/undo/apply/send-rows.ts']]);
+  const files = ['test/mysqld/undo/undo-failover.test.ts', 'test/mysqld/undo/undo.test.ts'];
+  assert.deepEqual([addedBy(rows), overBudget], [files, []]);
+  assert.deepEqual(testsIn(CORE.filter((row) => !rows.includes(row))), files);
 });
 
-const ALL_FILES = new Set(globSync('{src,functions,test}/**/*.test.ts', { cwd: ROOT }));
-const filesOutside = (steps: readonly Step[]) =>
-  ALL_FILES.difference(new Set([...filesOf('unit'), ...steps.flatMap(filesIn)]));
-
-test('the CI gate runs each test file that is not excluded, and each excluded file exists', () => {
-  assert.deepEqual([...filesOutside(STEPS)].sort(), EXCLUDED_FILES.flatMap(({ files }) => files).sort());
+test('after a change of everything, the gate keeps its budget and the core, and names each test that it leaves out', () => {
+  const { rows, overBudget, onlyInFullRun } = planGate([EVERYTHING]);
+  const added = secondsFor(rows) - secondsFor(CORE);
+  assert.ok(added <= BUDGET_SECONDS && added > BUDGET_SECONDS - 60, `${added}`);
+  for (const row of CORE)
+    assert.ok(rows.includes(row) || (isShortForm(row) && rows.some((one) => one === rowOf(row.test, false))));
+  assert.deepEqual(new Set(testsIn([...rows, ...overBudget, ...onlyInFullRun])), new Set(testsIn(ROWS)));
 });
 
-test('with its exclusions turned off, the CI gate runs every test file of every suite', () => {
-  assert.deepEqual([...filesOutside(gate({ servers: [], images: [], cluster: [] }, () => true))], []);
+test('the order of the files in a commit does not change the plan', () =>
+  assert.deepEqual(planGate([EVERYTHING.toReversed()]), planGate([EVERYTHING])));
+
+test('a commit that selects many tests leaves room for those of an earlier one', () => {
+  const { rows, overBudget } = planGate([['src'], ['README.md'], ['src/undo/a.ts']]);
+  assert.ok(overBudget.length > 0);
+  assert.ok(addedBy(rows).includes('test/mysqld/undo/undo.test.ts'));
+  assert.ok(!addedBy(planGate([['src']]).rows).includes('test/mysqld/undo/undo.test.ts'));
 });
 
-test("the CI gate's lists of tests to run on MySQL 9.7, to run at low priority and to leave out name only tests that exist", () => {
-  for (const file of [...ON_9_7, ...UNTIMED]) assert.ok(ALL_FILES.has(file), file);
-  const faults = clusterFilesOf('mysql', '*').flatMap(shortNamesIn);
-  for (const name of Object.keys(EXCLUDED_FAULTS)) assert.ok(faults.includes(name), name);
-});
-
-test('the CI gate runs each integration test once', () => {
-  const gated = STEPS.filter(({ script }) => script === 'test:integration').flatMap(filesIn);
-  assert.deepEqual(gated.sort(), filesOf('integration').toSorted());
-});
-
-test('the check that CI covers each guarantee in failure-model.md reports a guarantee when the test that it cites is removed from CI', () => {
-  assert.ok(
-    faultsOutside(STEPS.filter(({ script }) => script !== 'test:mysqld')).includes('Concurrent writes'),
+test('the CI gate can run each test file that has the level core or change, and no other', () => {
+  const contracts = clusterFilesOf('cluster', 'contract').filter((file) => file.startsWith('test/contract/'));
+  assert.deepEqual(
+    new Set(filesOfAll(STEPS)),
+    new Set([...testsIn(ROWS.filter(({ level }) => level !== 'full')), ...contracts]),
   );
 });
 
+test('the full run runs every test file of every suite, and none in its short form', () => {
+  const steps = stepsFor(withoutRepeats(ROWS), PARTS, 'all');
+  const all = globSync('{src,functions,test}/**/*.test.ts', { cwd: ROOT });
+  assert.deepEqual(new Set(filesOfAll(steps)), new Set(all));
+  const names = steps.map((step) => nameOf(step));
+  assert.doesNotMatch(names.join('\n'), /--short|^test:mysql .*--only/m);
+  for (const version of ['8.0.33', '8.4.2', '9.7.4']) assert.ok(names.includes(`test:mysqld ${version}`));
+  assert.equal(new Set(names).size, names.length);
+});
+
+test('the CI gate runs each integration test once', () => {
+  const gated = filesOfAll(STEPS.filter(({ script }) => script === 'test:integration'));
+  assert.deepEqual(gated.sort(), filesOf('integration').toSorted());
+});
+
 test('the CI gate runs the API contract tests against both the embedded and a real API server', () => {
-  const real = STEPS.filter(({ needs }) => needs === 'cluster').flatMap(filesIn);
-  const embedded = [...filesOf('unit'), ...STEPS.filter(({ needs }) => needs !== 'cluster').flatMap(filesIn)];
+  const steps = gateSteps(planGate([['crds/mysql.yaml']]).rows, PARTS);
+  const real = filesOfAll(steps.filter(({ needs }) => needs === 'cluster'));
+  const embedded = [...filesOf('unit'), ...filesOfAll(steps.filter(({ needs }) => needs !== 'cluster'))];
   const contracts = clusterFilesOf('cluster', 'contract');
   assert.ok(contracts.includes('test/contract/api.test.ts'));
   for (const file of contracts) assert.ok(real.includes(file) && embedded.includes(file), file);
 });
 
+const isOnServers = ({ script }: Step) => script === 'test:mysqld';
+
 test('CI runs the real-server tests on MySQL 8.4 and 9.7, each with the previous series as the older server to migrate from, and runs no Kubernetes test on an 8.0 image', () => {
   assert.deepEqual(
-    STEPS.filter(({ script }) => script === 'test:mysqld').map(({ env }) => env),
-    [
+    new Set(STEPS.filter(isOnServers).map(({ env }) => env)),
+    new Set([
       { MYSQLD_DIR: '/8.4.2', MYSQLD_BEFORE_DIR: '/8.0.33' },
       { MYSQLD_DIR: '/9.7.4', MYSQLD_BEFORE_DIR: '/8.4.2' },
-    ],
+    ]),
   );
-  assert.doesNotMatch(STEPS.map(nameOf).join(), /mysql:8\.0/);
+  assert.doesNotMatch(STEPS.map((step) => nameOf(step)).join(), /mysql:8\.0/);
 });
 
-test('the real-server tests share one queue, in which each file keeps its MySQL version', () => {
-  const isOnServers = ({ script }: Step) => script === 'test:mysqld';
-  const [joined = assert.fail(), ...others] = inOneQueue(STEPS).filter(isOnServers);
+test('the real-server tests share one queue, in which each file keeps its MySQL version and its form', () => {
+  const [joined = assert.fail(), ...others] = inOneQueue(gateSteps(CORE, PARTS)).filter(isOnServers);
   assert.deepEqual(others, []);
-  assert.deepEqual(filesIn(joined), STEPS.filter(isOnServers).flatMap(filesIn));
-  const onNext = filesIn({ ...joined, args: [`${joined.args?.[1]?.replace('--on-next', '--only')}`] });
-  assert.deepEqual(onNext.toSorted(), ON_9_7.toSorted());
+  const rows = CORE.filter((row) => row.test.startsWith('test/mysqld/'));
+  for (const [option, expected] of [
+    ['--only=', rows],
+    ['--on-next=', rows.filter(({ versions }) => versions[0] === '9.7')],
+    ['--short=', rows.filter(isShortForm)],
+  ] as const)
+    assert.deepEqual(filesIn(joined, option).toSorted(), testsIn(expected).sort(), option);
   assert.deepEqual(joined.env, {
     MYSQLD_BEFORE_DIR: '/8.0.33',
     MYSQLD_DIR: '/8.4.2',
@@ -125,33 +134,20 @@ test('the real-server tests share one queue, in which each file keeps its MySQL 
 });
 
 test('a missing MySQL version does not keep the tests on the other one from running', () => {
-  const steps = gateWith('8.0.33', '8.4.2');
+  const steps = gateSteps(GATED, partsWith('8.0.33', '8.4.2'));
   assert.deepEqual(inOneQueue(steps), steps);
 });
 
-test('the recorded time of a file is that of its first run, and failed files and unit tests get none', () => {
-  const passed = { kind: 'file', outcome: 'passed' } as const;
-  const durations = durationsIn([
-    { ...passed, name: 'test/repo/gate.test.ts', seconds: 1 },
-    { ...passed, name: 'test/integration/crd.test.ts', seconds: 2 },
-    { ...passed, name: 'test/integration/help.test.ts', seconds: 3, outcome: 'failed' },
-    { ...passed, name: 'test/e2e/faults/token.test.ts', seconds: 4 },
-    { ...passed, name: 'test/integration/crd.test.ts', seconds: 5 },
-  ]);
-  assert.deepEqual(durations, { 'test/integration/crd.test.ts': 2, 'test/e2e/faults/token.test.ts': 4 });
-});
-
-test('when MySQL 8.0 is not installed, the CI gate reports it as missing instead of running the 8.0-to-8.4 migration tests from 8.4', () => {
+test('when MySQL 8.0 is not installed, the CI gate reports it as missing instead of running the 8.0-to-8.4 migration tests from 8.4', () =>
   assert.deepEqual(
-    gateWith('8.4.2', '9.7.4').flatMap(({ missing = [] }) => missing),
-    ['MySQL 8.0.33 (test/env/mysql.sh 8.0)'],
-  );
-});
+    new Set(gateSteps(GATED, partsWith('8.4.2', '9.7.4')).flatMap(({ missing = [] }) => missing)),
+    new Set(['MySQL 8.0.33 (test/env/mysql.sh 8.0)']),
+  ));
 
 test('when no given image is tagged with a MySQL series that the CI gate needs, the gate reports that image as missing instead of using mysql:latest', () => {
-  const steps = gate({ servers: [], images: ['mysql:8.4-oracle@sha256:9a', 'mysql:latest'], cluster: [] });
+  const images = ['mysql:8.4-oracle@sha256:9a', 'mysql:latest'];
   assert.deepEqual(
-    steps.flatMap(({ needs, missing = [] }) => (needs === 'cluster' ? missing : [])),
-    ['an image with the tag 9 (--mysql-images)'],
+    gateSteps(GATED, { ...PARTS, images }).flatMap(({ missing = [] }) => missing),
+    ['an image with the tag 9.7 (--mysql-images)'],
   );
 });

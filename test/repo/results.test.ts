@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { withRun } from '../full-run.ts';
 import { Results } from '../results.ts';
 import { temporaryFolder } from '../support/folder.ts';
 
@@ -22,4 +23,24 @@ test("when npm run test:all is interrupted and resumed, its summary shows each s
   assert.equal(second.of({ ...step, on: '9.7.4' }), undefined);
   second.forget(step);
   assert.match(second.lineOf(step), /^not run +test:mysqld 8.4.2$/);
+});
+
+test('a full run is recorded as passed only if every step has passed on one unmodified commit', () => {
+  using folder = temporaryFolder();
+  const steps = [{ script: 'plans' }, { script: 'soak' }] as const;
+  const before = { passedAt: 'old', last: null };
+  const sitting = (commit: string, step: (typeof steps)[number], outcome: 'passed' | 'failed') => {
+    const results = new Results(folder.path, commit);
+    results.record(step, { outcome, seconds: 60, missing: [] });
+    const { passedAt, last } = withRun(before, steps, results);
+    assert.equal(last?.commit, commit);
+    return [passedAt, last?.outcome, last?.notPassed];
+  };
+  assert.deepEqual(sitting('aaa', steps[0], 'passed'), ['old', 'unfinished', ['soak']]);
+  assert.deepEqual(sitting('aaa', steps[1], 'failed'), ['old', 'failed', ['soak']]);
+  assert.deepEqual(sitting('aaa', steps[1], 'passed'), ['aaa', 'passed', []]);
+  assert.deepEqual(sitting('bbb', steps[1], 'passed'), ['old', 'unfinished', ['plans', 'soak']]);
+  for (const step of steps) new Results(folder.path, '').forget(step);
+  sitting('bbb-dirty', steps[0], 'passed');
+  assert.deepEqual(sitting('bbb-dirty', steps[1], 'passed'), ['old', 'unfinished', ['plans', 'soak']]);
 });

@@ -8,7 +8,7 @@ import { TEST_TOOLS } from './tools.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 /** The release from which upgrades are tested. */
-export const RELEASED = '4e1b551';
+export const RELEASED = 'f6f5b4c';
 /**
  * The oldest releases whose stored state every later release must be able to read, by kind of state.
  * - `modes` covers standalone, sleeping and following Mysqls, and what a running pod's agent publishes.
@@ -16,6 +16,7 @@ export const RELEASED = '4e1b551';
  * - `consent` covers the records of confirmed drops and of definers, and the pooler's probe procedure.
  * - `drops` covers the records of drops.
  * - `sources` covers the positions and ids of MysqlSources, and the GTIDs of undos.
+ * - `backfills` covers the records of backfills and of row comparisons, and the kind of foreign keys.
  */
 export const FIRST_RELEASE_OF = {
   volumes: '256a944',
@@ -25,6 +26,7 @@ export const FIRST_RELEASE_OF = {
   consent: '7254da1',
   drops: 'b9a49cb',
   sources: '4e1b551',
+  backfills: 'f6f5b4c',
 } as const;
 const STDIO = ['ignore', 2, 2] as const;
 

@@ -26,8 +26,8 @@ export interface Run {
   readonly concurrency: number;
   /** Accepts the files at the end of the list that may run in one more process while the cores are idle. */
   readonly isShort?: (file: string) => boolean;
-  /** Runs only the tests whose name matches. It does not work for files that share a process. */
-  readonly pattern?: string | undefined;
+  /** Returns the pattern of the titles to run in a file. It does not apply to files that share a process. */
+  readonly patternOf?: (file: string) => string | undefined;
   /** The timeout of each test, in milliseconds. */
   readonly timeout?: number;
   /** Prints a line for each test, besides that for each file. */
@@ -95,12 +95,13 @@ async function* intoGaps(waiting: Files[], { isShort }: Run, signal: AbortSignal
 
 async function runProcess(
   files: Files,
-  { pattern, timeout, isVerbose = false, variablesOf, onFileEnd }: Run,
+  { patternOf, timeout, isVerbose = false, variablesOf, onFileEnd }: Run,
   signal: AbortSignal,
 ): Promise<Tally> {
   const tally = emptyTally();
   // TEST_TIMES is left out, so that a test runner that is started by a test logs nothing.
   const { TEST_TIMES, ...env } = { ...process.env, ...(typeof files === 'string' && variablesOf?.(files)) };
+  const pattern = patternOf?.(`${files}`);
   const events = run({
     ...(typeof files === 'string' ? { files: [files] } : { files: [TOGETHER], argv: files }),
     cwd: ROOT,
@@ -121,6 +122,7 @@ async function runProcess(
       name: end.file,
       outcome: end.hasPassed ? 'passed' : 'failed',
       seconds: Math.ceil(end.milliseconds / 1_000),
+      isShort: pattern !== undefined,
     });
     console.log(`${end.hasPassed ? '✔' : '✖'} ${seconds(end.milliseconds)}  ${end.file}`);
   }

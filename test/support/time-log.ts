@@ -6,11 +6,13 @@ import { appendFileSync, readFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 
 export interface Time {
-  /** A `run` is the whole of .ci/run, a `part` one of its commands, and a `step` one of test/gate.ts. */
+  /** A `run` is the whole of .ci/run, a `part` one of its commands, and a `step` one of test/steps.ts. */
   readonly kind: 'run' | 'part' | 'step' | 'file';
   readonly name: string;
   readonly outcome: string;
   readonly seconds: number;
+  /** True for a file of which only the tests with certain titles have run. */
+  readonly isShort?: boolean;
   /** The CPU time of the whole machine, which includes the cluster and any step that ran meanwhile. */
   readonly cpuSeconds?: number;
 }

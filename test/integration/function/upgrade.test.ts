@@ -101,6 +101,7 @@ for (const release of [
   FIRST_RELEASE_OF.tenants,
   FIRST_RELEASE_OF.consent,
   FIRST_RELEASE_OF.drops,
+  FIRST_RELEASE_OF.sources,
   RELEASED,
 ])
   describe(`an upgrade from ${release}`, async () => {
