@@ -76,7 +76,7 @@ into the namespace ${NAMESPACE} and leaves it there.
                       ones; needs four nodes, --s3-image and CLUSTER_POWER
   --only failover     the same after one fault, --rounds times (5) each: ${FAILOVERS.join(', ')}
   --only endurance    drawn pairs for --minutes, with spec.pooler, a source, backups and an undo: whether anything is lost, OOM-killed
-                      or grows; needs the same
+                      or grows; takes 16 more minutes without faults, and needs the same
   --without-knative   install the operator without Knative, for the parts that have the workload
   --seed TEXT         from which they and the workload are drawn (1)
   --pair PAIR         only this pair, --rounds times (1); may be repeated

@@ -42,6 +42,6 @@ export async function finishComparison(at: E2eTest, tell: (text: string) => void
   } catch (error) {
     return [messageOf(error)];
   }
-  tell(`all tables were found equal ${((Date.now() - began) / 1_000).toFixed()} s after the last fault`);
+  tell(`all tables were found equal after ${((Date.now() - began) / 1_000).toFixed()} s`);
   return noFalseDifference((await at.get('mysql', 'm')).status);
 }

@@ -2,14 +2,16 @@
  * The endurance test on a real cluster: the workload runs through the pooler, with a source, scheduled
  * backups and one undo, while pairs of faults follow each other. Nothing may be lost, OOM-killed or grow.
  */
+import { setTimeout as pause } from 'node:timers/promises';
 import { podsOf } from '../e2e/support/members.ts';
 import { firstNode } from '../e2e/support/nodes.ts';
 import {
   growthIn,
+  MIN_JUDGED_MINUTES,
   noGrowth,
+  noneUnjudged,
   noRestart,
   type Program,
-  type RunningContainer,
   type Sample,
 } from '../workload/soak-oracles.ts';
 import { finishComparison } from './endurance-comparison.ts';
@@ -30,6 +32,11 @@ const specWith = (home: string) => ({
 });
 /** The programs on the members' nodes, which the faults end or replace. */
 const DISTURBED: readonly Program[] = ['agent', 'source'];
+/**
+ * The minutes without faults at the end. The faults replace those programs too often for their growth to be
+ * judged, so their last containers get the time for that.
+ */
+const CALM_MINUTES = MIN_JUDGED_MINUTES + 1;
 
 export interface Endurance {
   readonly rounds: readonly Round[];
@@ -54,9 +61,17 @@ export async function playEndurance(options: Omit<Options, 'isPooled' | 'rounds'
       do yield* pairs.splice(0, 1);
       while (share() < 1 && pairs.length > 0);
     }
+    // A run that is shorter than a judged lifetime says nothing about growth.
+    const judgesGrowth = minutes >= MIN_JUDGED_MINUTES;
+    async function play(): Promise<Round[]> {
+      const played = await playRounds(workload, ledger, schedule(), tell);
+      if (!judgesGrowth) return played;
+      tell(`the workload goes on without faults for ${CALM_MINUTES} minutes`);
+      return pause(CALM_MINUTES * 60_000, played);
+    }
     const ended = new AbortController();
     const [rounds, samples] = await Promise.all([
-      playRounds(workload, ledger, schedule(), tell).finally(() => ended.abort()),
+      play().finally(() => ended.abort()),
       recordSamples(workload, ended.signal, tell),
     ]);
     // Stop the application's jobs, because their DDL waits for metadata locks on the secondaries. The replica
@@ -65,9 +80,7 @@ export async function playEndurance(options: Omit<Options, 'isPooled' | 'rounds'
     const ofComparison = await finishComparison(at, tell);
     await checkPrices(at, podsOf('m', SIZE));
     const { acknowledged, repeated } = await events.check();
-    const memory = growthIn(
-      samples.map((sample) => ({ ...sample, containers: sample.containers.map(joined) })),
-    );
+    const memory = growthIn(samples);
     const summary = [
       summaryOf(rounds),
       memoryTable(memory),
@@ -77,22 +90,12 @@ export async function playEndurance(options: Omit<Options, 'isPooled' | 'rounds'
       ...rounds.flatMap((round) => round.failures),
       ...ofComparison,
       ...noGrowth(memory),
+      ...(judgesGrowth ? noneUnjudged(memory) : []),
       ...noRestart(undisturbed(samples)),
       ...new Set(samples.flatMap(({ oomKilled = [] }) => oomKilled.map((name) => `${name} was OOM-killed`))),
     ];
     return { rounds, summary: summary.join('\n\n'), failures };
   });
-}
-
-/**
- * Gives one id to the successive containers of the source, and one to the agents of each role. Faults replace
- * them too often for the growth of a single container to be measured. The agents are not joined by pod,
- * because the primary's needs a third more memory, so that a failover would look like growth.
- */
-function joined(one: RunningContainer): RunningContainer {
-  if (one.program === 'source') return { ...one, id: 'source' };
-  const pod = one.role === 'primary' ? 'the primary' : 'the secondaries';
-  return one.program === 'agent' ? { ...one, id: pod, pod } : one;
 }
 
 const undisturbed = (samples: readonly Sample[]): Sample[] =>

@@ -33,7 +33,7 @@ export function sampleInWords({ containers }: Sample): string {
 }
 
 export function memoryTable(memory: readonly Growth[]): string {
-  const nameOf = ({ program, pod }: Growth) => `${program} ${pod}`;
+  const nameOf = ({ program, pod, isPrimary }: Growth) => `${program} ${pod}${isPrimary ? ' (primary)' : ''}`;
   const nameChars = Math.max(0, ...memory.map((one) => nameOf(one).length));
   const line = (name: string, cells: readonly string[]) =>
     name.padEnd(nameChars) + cells.map((cell) => cell.padStart(CELL_CHARS)).join('');

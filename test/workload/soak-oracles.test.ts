@@ -8,6 +8,7 @@ import {
   growthIn,
   noGrowth,
   noMissedBackup,
+  noneUnjudged,
   noRestart,
   type Program,
   type RunningContainer,
@@ -47,6 +48,32 @@ test("the soak test's memory check skips mysqld, and judges each reconciler pod 
   assert.deepEqual(verdicts(anHour('mysqld', leak)), ['not judged']);
   const twoPods = anHour('reconciler', (minute) => ({ ...leak(minute), id: minute < 10 ? 'a' : 'b' }));
   assert.deepEqual(verdicts(twoPods), ['too short', 'grows']);
+});
+
+test('a restart neither hides a leak from the memory check, nor looks like one', () => {
+  // Each of two containers leaks from the same size, so that their joined readings would be level.
+  const leaks = anHour('agent', (minute) => ({ ...leak(minute % 30), id: minute < 30 ? 'a' : 'b' }));
+  assert.deepEqual(verdicts(leaks), ['grows', 'grows']);
+  // Each of two containers is level, but the second has a larger size.
+  const level = anHour('source', (minute) => (minute < 30 ? {} : { id: 'b', anonymousMiB: 30 }));
+  assert.deepEqual(verdicts(level), ['steady', 'steady']);
+});
+
+test("the memory check does not take an agent's larger size as the primary for growth", () => {
+  const elected = anHour('agent', (minute) => (minute < 30 ? {} : { role: 'primary', anonymousMiB: 27 }));
+  assert.deepEqual(verdicts(elected), ['steady', 'steady']);
+  assert.deepEqual(noneUnjudged(growthIn([...elected, ...anHour('source', () => ({ id: 's' }))])), []);
+});
+
+test('the endurance test fails if restarts leave a program no container that is old enough to be judged', () => {
+  const restarting = anHour('agent', (minute) => ({
+    ...leak(minute % 10),
+    id: `${Math.floor(minute / 10)}`,
+  }));
+  assert.deepEqual(
+    noneUnjudged(growthIn(restarting)).map((text) => text.split(' has run')[0]),
+    ['no agent of a primary', 'no agent of a secondary', 'no source'],
+  );
 });
 
 test("the soak test's memory check fails if a program's memory was never measured", () => {

@@ -40,11 +40,13 @@ export interface Sample {
 }
 
 /**
- * A container's memory growth, which compares the medians of the second and last quarters of its lifetime.
+ * A container's memory growth, which compares the medians of the second and last quarters of its lifetime. A
+ * member's container has one for each time in a role.
  */
 export interface Growth {
   readonly program: Program;
   readonly pod: string;
+  readonly isPrimary: boolean;
   readonly minutes: number;
   readonly peakMiB: number;
   /**
@@ -66,14 +68,27 @@ function verdictOn(program: Program, minutes: number, ratio: number): Growth['ve
   return ratio <= MAX_GROWTH_RATIO ? 'steady' : 'grows';
 }
 
+/**
+ * Splits a container's readings where its pod becomes or stops being the primary. The primary's agent needs a
+ * third more memory, so a failover would look like growth, or hide it.
+ */
+function byRole<Reading extends Pick<RunningContainer, 'role'>>(readings: readonly Reading[]): Reading[][] {
+  const starts = readings.flatMap((one, at) =>
+    at === 0 || (one.role === 'primary') !== (readings[at - 1]?.role === 'primary') ? [at] : [],
+  );
+  return starts.map((start, index) => readings.slice(start, starts[index + 1]));
+}
+
+/** Returns the growth of each container by itself, because a restart resets its memory. */
 export function growthIn(samples: readonly Sample[]): Growth[] {
   const readings = samples.flatMap(({ at, containers }) =>
     containers.flatMap(({ anonymousMiB: mib, ...container }) => (mib ? [{ ...container, at, mib }] : [])),
   );
-  return [...Map.groupBy(readings, ({ id }) => id).values()].flatMap((series): Growth[] => {
+  return [...Map.groupBy(readings, ({ id }) => id).values()].flatMap(byRole).flatMap((series): Growth[] => {
     const [first, last] = [series[0], series.at(-1)];
     if (!first || !last) return [];
     const { program, pod } = first;
+    const isPrimary = first.role === 'primary';
     const sizes = series.map(({ mib }) => mib);
     const end = (quarter: number) => Math.ceil((quarter * sizes.length) / 4);
     const medianOf = (quarter: number) => spreadOf(sizes.slice(end(quarter - 1), end(quarter))).median;
@@ -82,7 +97,7 @@ export function growthIn(samples: readonly Sample[]): Growth[] {
     const minutes = (last.at - first.at) / MINUTE_MS;
     const verdict = verdictOn(program, minutes, ratio);
     const peakMiB = spreadOf(sizes).most;
-    return [{ program, pod, minutes, peakMiB, secondQuarterMiB, lastQuarterMiB, ratio, verdict }];
+    return [{ program, pod, isPrimary, minutes, peakMiB, secondQuarterMiB, lastQuarterMiB, ratio, verdict }];
   });
 }
 
@@ -95,6 +110,21 @@ export const noGrowth = (all: readonly Growth[]): string[] => [
     (program) => `no ${program} was measured`,
   ),
 ];
+
+/**
+ * Reports each program on the members' nodes of which no container has lived long enough to be judged.
+ * Restarts could hide a leak in such a program.
+ */
+export function noneUnjudged(all: readonly Growth[]): string[] {
+  const judged = all.filter(({ verdict }) => verdict !== 'too short');
+  return Object.entries({
+    'agent of a primary': judged.some(({ program, isPrimary }) => program === 'agent' && isPrimary),
+    'agent of a secondary': judged.some(({ program, isPrimary }) => program === 'agent' && !isPrimary),
+    source: judged.some(({ program }) => program === 'source'),
+  }).flatMap(([name, isJudged]) =>
+    isJudged ? [] : `no ${name} has run for ${MIN_JUDGED_MINUTES} minutes, so a leak would go unnoticed`,
+  );
+}
 
 /**
  * Reports containers that have ended or restarted. A restart of the reconciler or archiver counts too,
