@@ -1,15 +1,15 @@
 /** Implements `npm run test:all`, which runs the tests of test/levels.md: all, the gate, or its core. */
 import { spawnSync } from 'node:child_process';
 import { Misused, runScriptCli, type Values } from '../src/tools/script-cli-runner.ts';
-import { filesByCommit } from './changed/git.ts';
 import { baseOfGate, recordFullRun } from './full-run.ts';
 import { CORE, gateSteps, planGate } from './gate.ts';
 import { recordGateTimes } from './gate-times.ts';
+import { filesByCommit } from './plan/git.ts';
+import { ROWS, type Row, withoutRepeats } from './plan/table.ts';
 import type { Results } from './results.ts';
 import { installedServers, resultsIn, runSteps, serversIn } from './run-steps.ts';
 import { inOneQueue, nameOf, type Step, secondsFor, shardOf, stepsFor } from './steps.ts';
 import { ROOT } from './support/run-files.ts';
-import { ROWS, type Row, withoutRepeats } from './table.ts';
 
 const HELP = `npm run test:all -- [options]
 
@@ -20,7 +20,7 @@ writes its commit and result into test/full-run.json. With CI set, a step that l
   --gate                      only the core and, within a budget, the tests of what has changed since the last full run
   --only PART                 only the suites on fakes, on servers or on a cluster; local is the first two.
                               Of the fakes, timed are those with timeouts on the real clock, and untimed the others
-  --shard I/N                 only the Ith of every N steps, to spread them over N machines
+  --shard I/N                 only the Ith of every N steps, to spread them over N machines; --only chooses among those
   --resume                    leave out the steps, files, plans and mutants that have passed since the last run without it
   --status                    print what has and has not run, and run nothing; fails unless all have passed
   --list                      print the steps, and run none
@@ -100,7 +100,7 @@ function stepsOf(rows: readonly Row[], options: Options): readonly Step[] {
     images: options['mysql-images'].split(','),
     cluster: options.kubeconfig ? ofCluster.map(([name, value]) => `--${name}=${value}`) : undefined,
   };
-  return isFull(options) ? stepsFor(rows, parts, 'all') : gateSteps(rows, parts);
+  return isFull(options) ? stepsFor(rows, parts, 'full') : gateSteps(rows, parts);
 }
 
 /** Returns the steps that --shard and --only choose. */
@@ -116,7 +116,7 @@ function shareOf(all: readonly Step[], options: Options): readonly Step[] {
 
 /** Runs the steps that are due, and returns the exit code. */
 async function run(steps: readonly Step[], results: Results, options: Options): Promise<number> {
-  const checks = isFull(options) && options.only === undefined;
+  const checks = isFull(options) && (options.only ?? 'local') === 'local';
   if (checks && spawnSync('npm', ['run', 'check'], { stdio: 'inherit' }).status !== 0) return 1;
   if (!options.resume) for (const step of steps) results.forget(step);
   const due = steps.filter((step) => !step.missing?.length && results.of(step)?.outcome !== 'passed');
@@ -137,7 +137,7 @@ async function main(options: Options): Promise<number> {
     console.log(steps.map((step) => nameOf(step)).join('\n'));
     return 0;
   }
-  // The full run has a folder of its own, so that a gate between two of its sittings changes none of its steps.
+  // The full run has a folder of its own, so that it can be resumed after a run of the gate.
   const results = resultsIn(isFull(options) ? '.cache/results' : '.cache/gate');
   const code = options.status ? summarize(steps, results, true) : await run(steps, results, options);
   const isWhole = !options.status && steps.length === all.length;

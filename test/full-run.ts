@@ -1,6 +1,6 @@
 /** Keeps the result of the last full run in test/full-run.json. The gate tests what has changed since. */
 import { readFileSync } from 'node:fs';
-import { isAncestor } from './changed/git.ts';
+import { isAncestor } from './plan/git.ts';
 import type { Result, Results } from './results.ts';
 import { nameOf, type Step } from './steps.ts';
 import { writeJson } from './support/json-file.ts';

@@ -2,10 +2,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { Misused } from '../src/tools/script-cli-runner.ts';
+import { type Duration, recordDurations } from './plan/table.ts';
 import { writeJson } from './support/json-file.ts';
 import { ROOT } from './support/run-files.ts';
 import { type Time, timesIn } from './support/time-log.ts';
-import { type Duration, recordDurations } from './table.ts';
 
 const RECORD = 'test/gate-times.json';
 

@@ -1,13 +1,13 @@
-/** Plans the gate that every commit must pass: the core, and as many tests of the changes as its budget has. */
-import { rowsSelectedBy } from './changed/select.ts';
+/** Plans the gate that every commit must pass: the core, and the changes' tests that fit its budget. */
+import { rowsSelectedBy } from './plan/select.ts';
+import { isShortForm, ROWS, type Row, withoutRepeats } from './plan/table.ts';
 import { type Parts, type Step, secondsFor, stepsFor } from './steps.ts';
-import { isShortForm, ROWS, type Row, withoutRepeats } from './table.ts';
 
 /**
- * The recorded seconds that the gate may add to the core. With a core of 20 minutes, that leaves four of 40
- * minutes for tests that take longer than recorded.
+ * The recorded seconds that the gate may add to the core. The gate may take 40 minutes, so this leaves
+ * a few for tests that take longer than recorded.
  */
-export const BUDGET_SECONDS = 16 * 60;
+export const BUDGET_SECONDS = 13 * 60;
 
 export const CORE: readonly Row[] = ROWS.filter(({ level }) => level === 'core');
 
@@ -53,10 +53,7 @@ export function planGate(commits: readonly (readonly string[])[], budget = BUDGE
 
 /** Returns the steps that run these rows as the gate does, each row on one MySQL version. */
 export function gateSteps(rows: readonly Row[], parts: Parts): readonly Step[] {
-  return stepsFor(rows, parts, 'first').map((step, index, steps) => {
-    // Mutation testing runs at a low priority, so its timeouts are longer. Otherwise a test that merely timed
-    // out would count as having caught the injected bug.
-    if (step.script === 'mutants') return { ...step, env: { TEST_TIMEOUT_FACTOR: '5' } };
+  return stepsFor(rows, parts, 'gate').map((step, index, steps) => {
     if (step.needs !== 'cluster') return step;
     // Only a later step with pods of its own has to wait until this step's pods have ended.
     const waits = steps.slice(index + 1).some(({ args }) => !args?.includes('--only=contract'));

@@ -3,11 +3,11 @@ import { existsSync, statfsSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import { join, matchesGlob } from 'node:path';
 import { Misused, runScriptCli, type Values, wholeNumber } from '../src/tools/script-cli-runner.ts';
+import { type Duration, recordDurations, rowOf } from './plan/table.ts';
 import { concurrencyOf, filesOf, SUITES } from './suites.ts';
 import { scaled } from './support/eventually.ts';
 import { temporaryFolder } from './support/folder.ts';
 import { conclude, runFiles } from './support/run-files.ts';
-import { type Duration, recordDurations, rowOf } from './table.ts';
 
 /** The test suites that need no real servers. `--only` searches the files of both, whichever one is run. */
 const ON_FAKES = ['unit', 'simulation'];
@@ -33,6 +33,9 @@ const together = (files: readonly string[]): readonly string[][] => {
 const DEFAULT_SECONDS = 60;
 /** A file of up to this many seconds may run beyond the usual number of processes while a core is idle. */
 const QUICK_SECONDS = 45;
+
+/** The timeout of a file. The longest take a quarter of an hour when they run beside each other. */
+const TIMEOUT_MS = 30 * 60_000;
 
 const TMPFS = '/dev/shm';
 const MIN_TMPFS_BYTES = 10 * 2 ** 30;
@@ -74,11 +77,12 @@ function onNextServer(files: readonly string[]): (file: string) => NodeJS.Proces
   return (file) => (files.includes(file) ? next : {});
 }
 
-/** Returns the pattern of the titles in a file's short form. */
-function shortFormOf(file: string): string {
+/** Returns the pattern of the titles in a file's short form, and its environment variables. */
+function shortFormOf(file: string): { pattern: string; variables: NodeJS.ProcessEnv } {
   const row = rowOf(file, true);
   if (!row) throw new Misused(`--short: test/levels.md has no short form of ${file}`);
-  return row.titles.map((title) => title.replace(/[^\w ]/g, '\\$&')).join('|');
+  const pattern = row.titles.map((title) => title.replace(/[^\w ]/g, '\\$&')).join('|') || '.';
+  return { pattern, variables: row.variables };
 }
 
 const helpOf = (suite: string): string => `npm run test:${suite} -- [options]
@@ -122,7 +126,7 @@ async function main({
   const isOnFakes = ON_FAKES.includes(suite);
   const all = isOnFakes && only !== undefined ? ON_FAKES.flatMap(filesOf) : filesOf(suite);
   const chosen = filesCalled('--only', only, all);
-  const variablesOf = onNextServer(filesCalled('--on-next', onNext, all) ?? []);
+  const serverOf = onNextServer(filesCalled('--on-next', onNext, all) ?? []);
   const [shard = 1, shards = 1] = process.env.SHARD?.split('/').map(Number) ?? [];
   const share = (chosen ?? all).filter((_, index) => index % shards === shard - 1);
   const shortForms = new Map(filesCalled('--short', short, all)?.map((file) => [file, shortFormOf(file)]));
@@ -140,10 +144,10 @@ async function main({
       files: isOnFakes && name === undefined ? together(files) : files,
       concurrency: wholeNumber('concurrency', concurrency ?? `${concurrencyOf(suite)}`),
       isShort: (file) => suite === 'mysqld' && concurrency === undefined && secondsOf(file) <= QUICK_SECONDS,
-      patternOf: (file) => name ?? shortForms.get(file),
-      timeout: scaled(900_000),
+      patternOf: (file) => name ?? shortForms.get(file)?.pattern,
+      timeout: scaled(TIMEOUT_MS),
       isVerbose: verbose,
-      variablesOf,
+      variablesOf: (file) => ({ ...serverOf(file), ...shortForms.get(file)?.variables }),
       onFileEnd: (file, milliseconds) => {
         durations.push({ file, isShort: shortForms.has(file), seconds: Math.ceil(milliseconds / 1_000) });
       },

@@ -3,8 +3,8 @@ import { basename } from 'node:path';
 import project from '../package.json' with { type: 'json' };
 import { clusterFilesOf, FOLDERS, shortNamesIn } from './e2e/files.ts';
 import VERSIONS from './env/versions.json' with { type: 'json' };
+import { isFile, isShortForm, type Row } from './plan/table.ts';
 import { concurrencyOf, filesOf, SUITES } from './suites.ts';
-import { isFile, isShortForm, type Row } from './table.ts';
 
 export interface Step {
   readonly script: keyof typeof project.scripts;
@@ -31,6 +31,8 @@ export interface Parts {
   /** The options for the suites that run on a cluster, or undefined if there is no cluster. */
   readonly cluster: readonly string[] | undefined;
 }
+
+type Run = 'gate' | 'full';
 
 /** The series from which the real-server tests of each series migrate. */
 const SERIES_BEFORE: Readonly<Record<string, string>> = { '8.4': '8.0', '9.7': '8.4' };
@@ -70,11 +72,14 @@ export function nameOf({ script, on, args = [] }: Step, form?: 'abridged'): stri
   return form ? name.replace(/(=[^, ]+)(,[^, ]+){6,}/g, '$1,…') : name;
 }
 
-/** Returns the steps that run these rows on their first MySQL version, or on all, in the order of the rows. */
-export function stepsFor(rows: readonly Row[], parts: Parts, versions: 'first' | 'all'): readonly Step[] {
+/**
+ * Returns the steps that run these rows, in their order. The gate runs each row on its first MySQL version,
+ * and the full run on all.
+ */
+export function stepsFor(rows: readonly Row[], parts: Parts, run: Run): readonly Step[] {
   const runs = rows.flatMap((row) => {
     const all = row.versions.length > 0 ? row.versions : [undefined];
-    return all.slice(0, versions === 'first' ? 1 : undefined).map((series) => ({ row, series }));
+    return all.slice(0, run === 'gate' ? 1 : undefined).map((series) => ({ row, series }));
   });
   const groups = Map.groupBy(runs, ({ row, series }) =>
     [isFile(row) ? scriptOf(row) : row.test, series, row.from, row.isUntimed].join(),
@@ -84,7 +89,10 @@ export function stepsFor(rows: readonly Row[], parts: Parts, versions: 'first' |
     if (!first) return [];
     const { row, series } = first;
     const step = { script: scriptOf(row), args: argsFor(row, group) };
-    if (series) return needsCluster(row) ? onImage(step, series, parts) : onServer(step, series, parts);
+    if (series) return (needsCluster(row) ? onImage : onServer)(step, series, parts, run);
+    // Untimed mutants run at a low priority, so their timeouts are longer. Otherwise a test that merely timed
+    // out would count as having caught the injected bug.
+    if (step.script === 'mutants' && row.isUntimed) return { ...step, env: { TEST_TIMEOUT_FACTOR: '5' } };
     return row.isUntimed || step.script === 'test:simulation' ? step : { ...step, needs: 'cpu' };
   });
 }
@@ -106,27 +114,33 @@ function argsFor(first: Row, group: readonly { row: Row }[]): readonly string[] 
 }
 
 /** Puts a step on the server of this series. No other series is substituted, except any 9.x for 9.7. */
-function onServer(step: Step, series: string, { servers }: Parts): Step {
+function onServer(step: Step, series: string, { servers }: Parts, run: Run): Step {
   const serverOf = (wanted: string) =>
     servers.findLast(({ version }) => version.startsWith(wanted === '9.7' ? '9.' : `${wanted}.`));
   const pinned = (wanted: string) => new Map(Object.entries(VERSIONS)).get(wanted) ?? wanted;
   const wanted = [series, SERIES_BEFORE[series]].filter((one) => one !== undefined);
   const [tested, before] = wanted.map(serverOf);
+  // A full run goes on without the earlier series. The tests that migrate from it then report it as missing.
+  const required = run === 'gate' ? wanted : [series];
   return {
     ...step,
     on: tested?.version ?? pinned(series),
     needs: 'server',
     env: { MYSQLD_DIR: tested?.folder, MYSQLD_BEFORE_DIR: before?.folder },
-    missing: wanted.flatMap((one) =>
+    missing: required.flatMap((one) =>
       serverOf(one) ? [] : `MySQL ${pinned(one)} (test/env/mysql.sh ${one})`,
     ),
   };
 }
 
-/** Puts a step on the image whose tag names this series, or else its major version if that is 9. */
-function onImage(step: Step, series: string, { images, cluster }: Parts): Step {
-  const tagOf = (image: string) => image.replace(/@.*/, '').replace(/.*:/, '').replace('-', '.');
-  const found = images.findLast((one) => `${tagOf(one)}.`.startsWith(series === '9.7' ? '9.' : `${series}.`));
+/**
+ * Puts a step on the image whose tag names this series, where any 9.x counts as 9.7. A full run also takes
+ * images with other tags: the first of them for 8.4, and the last for 9.7.
+ */
+function onImage(step: Step, series: string, { images, cluster }: Parts, run: Run): Step {
+  const seriesOf = (image: string) => /:(8\.4|9)(?![^.@-])/.exec(image)?.[1]?.replace('9', '9.7');
+  const others = run === 'full' ? images.filter((one) => !seriesOf(one)) : [];
+  const found = images.findLast((one) => seriesOf(one) === series) ?? others.at(series === '8.4' ? 0 : -1);
   const image = found ?? `mysql:${series}`;
   const next = images[images.indexOf(image) + 1] ?? image;
   return {

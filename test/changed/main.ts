@@ -6,12 +6,12 @@ import { existsSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import { Misused, runScriptCli, type Values } from '../../src/tools/script-cli-runner.ts';
 import { gateSteps } from '../gate.ts';
+import { changedFiles } from '../plan/git.ts';
+import { rowsSelectedBy } from '../plan/select.ts';
+import { ROWS, type Row, withoutRepeats } from '../plan/table.ts';
 import { installedServers, resultsIn, runSteps, serversIn } from '../run-steps.ts';
 import { nameOf, needsCluster, type Step, secondsFor } from '../steps.ts';
 import { ROOT, TOOL_IS_MISSING } from '../support/run-files.ts';
-import { ROWS, type Row, withoutRepeats } from '../table.ts';
-import { changedFiles } from './git.ts';
-import { rowsSelectedBy } from './select.ts';
 
 const HELP = `npm run test:changed -- [options]
 

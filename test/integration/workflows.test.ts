@@ -9,10 +9,10 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { parse } from 'yaml';
 import project from '../../package.json' with { type: 'json' };
+import { ROWS, withoutRepeats } from '../plan/table.ts';
 import { shardOf, stepsFor } from '../steps.ts';
 import { temporaryFolder } from '../support/folder.ts';
 import { requires } from '../support/requires.ts';
-import { ROWS, withoutRepeats } from '../table.ts';
 
 const run = promisify(execFile);
 const ACTIONLINT = process.env.ACTIONLINT ?? 'actionlint';
@@ -41,7 +41,7 @@ describe('the workflows', () => {
   });
 
   test('the scheduled GitHub workflow runs every step of test:all, with at most two steps in a job', () => {
-    const steps = stepsFor(withoutRepeats(ROWS), { servers: [], images: [], cluster: [] }, 'all');
+    const steps = stepsFor(withoutRepeats(ROWS), { servers: [], images: [], cluster: [] }, 'full');
     const shards: readonly number[] = workflow('schedule').jobs.full.strategy.matrix.shard;
     const shares = shards.map((shard) => shardOf(steps, shard, shards.length));
     assert.deepEqual(new Set(shares.flat()), new Set(steps));

@@ -4,8 +4,8 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { changedFiles, commitIn, filesByCommit, isAncestor } from '../changed/git.ts';
-import { rowsSelectedBy } from '../changed/select.ts';
+import { changedFiles, commitIn, filesByCommit, isAncestor } from '../plan/git.ts';
+import { rowsSelectedBy } from '../plan/select.ts';
 import { temporaryFolder } from '../support/folder.ts';
 import { requires } from '../support/requires.ts';
 import { ROOT } from '../support/run-files.ts';
@@ -19,11 +19,11 @@ test('a changed source file selects the tests of its nearest folder first, and t
   assert.deepEqual(testsOf('src/mysql/full-text-2/a.ts'), testsOf('src/mysql/a.ts'));
 });
 
-test('a change of the undo selects its tests on real servers, and no others', () =>
-  assert.deepEqual(
-    testsOf('src/undo/apply/send-rows.ts').sort(),
-    ['undo-failover', 'undo-oracle', 'undo'].map((name) => `test/mysqld/undo/${name}.test.ts`),
-  ));
+test('a change of the undo selects its tests on real servers, and the mutants', () =>
+  assert.deepEqual(testsOf('src/undo/apply/send-rows.ts').sort(), [
+    'mutants --sample',
+    ...['undo-failover', 'undo-oracle', 'undo'].map((name) => `test/mysqld/undo/${name}.test.ts`),
+  ]));
 
 test('npm run test:changed selects a changed test file even if only the full run has it, and ignores a deleted test file', () => {
   const file = 'test/mysqld/backup/archive-many.test.ts';

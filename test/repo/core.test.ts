@@ -4,10 +4,10 @@ import { readFileSync } from 'node:fs';
 import { join, matchesGlob } from 'node:path';
 import { test } from 'node:test';
 import { CORE } from '../gate.ts';
+import { ROWS, type Row } from '../plan/table.ts';
 import { guards } from '../simulation/mutants/guards.ts';
 import { filesOf } from '../suites.ts';
 import { ROOT } from '../support/run-files.ts';
-import { isShortForm, ROWS, type Row } from '../table.ts';
 
 /**
  * The rows of the failure model that concern only availability, capacity or the status's wording. Their tests
@@ -53,7 +53,9 @@ function runs(rows: readonly Row[], file: string, titles: readonly string[]): bo
   const isFile = (other: string) => (file.includes('*') ? matchesGlob(other, file) : other === file);
   const hasTitles = (row: Row) =>
     titles.length > 0 && titles.every((title) => row.titles.some((part) => title.includes(part)));
-  return UNIT.some(isFile) || rows.some((row) => isFile(row.test) && (!isShortForm(row) || hasTitles(row)));
+  return (
+    UNIT.some(isFile) || rows.some((row) => isFile(row.test) && (row.titles.length === 0 || hasTitles(row)))
+  );
 }
 
 const faultsOutside = (rows: readonly Row[]) =>
@@ -77,8 +79,10 @@ test('a guarantee is reported when the core loses its file, or the test that it 
 });
 
 test('the core has a test that catches the mutant of each guard', () => {
+  // A short form with variables may omit what a mutant needs.
+  const whole = CORE.filter(({ variables }) => Object.keys(variables).length === 0);
   const uncaught = guards.filter(
-    ({ killers, testPattern }) => !killers.some((file) => runs(CORE, file, testPattern?.split('|') ?? [])),
+    ({ killers, testPattern }) => !killers.some((file) => runs(whole, file, testPattern?.split('|') ?? [])),
   );
   assert.deepEqual(
     uncaught.map(({ name }) => name),

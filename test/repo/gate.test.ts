@@ -5,10 +5,10 @@ import { basename } from 'node:path';
 import { test } from 'node:test';
 import { clusterFilesOf } from '../e2e/files.ts';
 import { BUDGET_SECONDS, CORE, gateSteps, planGate } from '../gate.ts';
+import { isFile, isShortForm, ROWS, type Row, rowOf, withoutRepeats } from '../plan/table.ts';
 import { inOneQueue, nameOf, type Step, secondsFor, stepsFor } from '../steps.ts';
 import { filesOf } from '../suites.ts';
 import { ROOT } from '../support/run-files.ts';
-import { isFile, isShortForm, ROWS, type Row, rowOf, withoutRepeats } from '../table.ts';
 
 const partsWith = (...versions: string[]) => ({
   servers: versions.map((version) => ({ version, folder: `/${version}` })),
@@ -47,7 +47,7 @@ test('without a change, the gate is the core', () =>
 
 test('after a change of the undo, the gate runs its whole files in place of their short forms', () => {
   const { rows, overBudget } = planGate([['src/undo/apply/send-rows.ts']]);
-  const files = ['test/mysqld/undo/undo-failover.test.ts', 'test/mysqld/undo/undo.test.ts'];
+  const files = ['undo-failover', 'undo-oracle', 'undo'].map((name) => `test/mysqld/undo/${name}.test.ts`);
   assert.deepEqual([addedBy(rows), overBudget], [files, []]);
   assert.deepEqual(testsIn(CORE.filter((row) => !rows.includes(row))), files);
 });
@@ -80,13 +80,20 @@ test('the CI gate can run each test file that has the level core or change, and 
 });
 
 test('the full run runs every test file of every suite, and none in its short form', () => {
-  const steps = stepsFor(withoutRepeats(ROWS), PARTS, 'all');
+  const steps = stepsFor(withoutRepeats(ROWS), PARTS, 'full');
   const all = globSync('{src,functions,test}/**/*.test.ts', { cwd: ROOT });
   assert.deepEqual(new Set(filesOfAll(steps)), new Set(all));
   const names = steps.map((step) => nameOf(step));
   assert.doesNotMatch(names.join('\n'), /--short|^test:mysql .*--only/m);
   for (const version of ['8.0.33', '8.4.2', '9.7.4']) assert.ok(names.includes(`test:mysqld ${version}`));
   assert.equal(new Set(names).size, names.length);
+});
+
+test('the full run uses the servers and images that it is given, even without the usual versions', () => {
+  const parts = { ...partsWith('8.4.2'), images: ['mirror:5000/db:old', 'mysql:latest'] };
+  const runnable = stepsFor(withoutRepeats(ROWS), parts, 'full').filter(({ missing }) => !missing?.length);
+  const names = runnable.map((step) => nameOf(step)).filter((name) => name.startsWith('test:mysql'));
+  assert.deepEqual(names, ['test:mysqld 8.4.2', 'test:mysql mirror:5000/db:old', 'test:mysql mysql:latest']);
 });
 
 test('the CI gate runs each integration test once', () => {

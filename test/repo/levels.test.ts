@@ -3,15 +3,15 @@ import assert from 'node:assert/strict';
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { withImported } from '../changed/importers.ts';
-import { contains } from '../changed/select.ts';
 import { shortNamesIn } from '../e2e/files.ts';
 import VERSIONS from '../env/versions.json' with { type: 'json' };
 import { durationsIn } from '../gate-times.ts';
+import { withImported } from '../plan/importers.ts';
+import { contains } from '../plan/select.ts';
+import { EXCUSED_PATHS, isFile, isShortForm, parseRow, ROWS, rowOf, withDurations } from '../plan/table.ts';
 import { needsCluster, scriptOf } from '../steps.ts';
 import { filesOf } from '../suites.ts';
 import { ROOT } from '../support/run-files.ts';
-import { EXCUSED_PATHS, isFile, isShortForm, parseRow, ROWS, rowOf, withDurations } from '../table.ts';
 
 const read = (file: string) => readFileSync(join(ROOT, file), 'utf8');
 const OUTSIDE_NPM_TEST = new Set(globSync('{src,functions,test}/**/*.test.ts', { cwd: ROOT })).difference(
@@ -56,10 +56,12 @@ test('each row of test/levels.md has what its level needs: known versions, a dur
 });
 
 // Node.js reports success if a pattern matches no title, so an outdated short form would go unnoticed.
-test('each title of a short form is in its file, and the whole file has the same first MySQL version', () => {
+test('each title and variable of a short form is in its file, and the whole file has the same first MySQL version', () => {
   for (const row of ROWS.filter(isShortForm)) {
     const text = needsCluster(row) ? shortNamesIn(row.test) : withImported(row.test).map(read).join();
     for (const title of row.titles) assert.ok(text.includes(title), `${row.test} has no test "${title}"`);
+    for (const name of Object.keys(row.variables))
+      assert.ok(text.includes(`env.${name}`), `${row.test} ${name}`);
     const whole = rowOf(row.test, false);
     if (whole?.level !== 'full') assert.equal(row.versions[0], whole?.versions[0], row.test);
   }

@@ -11,7 +11,7 @@ export interface Time {
   readonly name: string;
   readonly outcome: string;
   readonly seconds: number;
-  /** True for a file of which only the tests with certain titles have run. */
+  /** True for a file of which a short form has run. */
   readonly isShort?: boolean;
   /** The CPU time of the whole machine, which includes the cluster and any step that ran meanwhile. */
   readonly cpuSeconds?: number;

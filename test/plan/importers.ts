@@ -10,10 +10,10 @@ const importedBy = (file: string): readonly string[] =>
     join(dirname(file), path),
   );
 
-/** Returns a test file, and the helpers beside it that it imports, which may register tests of their own. */
+/** Returns a test file, and the helpers that it imports, which may have the titles of its tests. */
 export const withImported = (file: string): readonly string[] => [
   file,
-  ...importedBy(file).filter((helper) => dirname(helper) === dirname(file)),
+  ...importedBy(file).filter((helper) => helper.startsWith('test/')),
 ];
 
 function readImports() {

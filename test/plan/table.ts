@@ -1,7 +1,7 @@
 /** Reads test/levels.md, the table that says which test runs when, and records durations in it. */
 import { readFileSync, writeFileSync } from 'node:fs';
 
-const TABLE = new URL('levels.md', import.meta.url);
+const TABLE = new URL('../levels.md', import.meta.url);
 const LEVELS = ['core', 'change', 'full'] as const;
 
 /** A row of the table. Its page describes the columns. */
@@ -12,8 +12,10 @@ export interface Row {
   readonly versions: readonly string[];
   readonly seconds: number | undefined;
   readonly selectedBy: readonly string[];
-  /** The parts of titles that select the tests of a short form. Without any, the whole file runs. */
+  /** The parts of titles that select the tests of a short form. Without any, all tests of the file run. */
   readonly titles: readonly string[];
+  /** The environment variables that make the tests of a short form shorter. */
+  readonly variables: Readonly<Record<string, string>>;
   readonly from: string | undefined;
   readonly isUntimed: boolean;
 }
@@ -42,8 +44,8 @@ export function parseRow(line: string): Row {
   if (!level) throw refuse(`the level is ${LEVELS.join(', ')}, not "${levelCell}"`);
   if (!/^(\d+\.\d+ *)*$/.test(versions)) throw refuse('MySQL takes series such as 8.4, with spaces between');
   if (!/^\d*$/.test(seconds)) throw refuse('the seconds are a whole number');
-  if (!/^(("[^"]+"|from \w+|untimed) *)*$/.test(options))
-    throw refuse('an option is a "title", from COMMIT, or untimed');
+  if (!/^(("[^"]+"|[A-Z_]+=\S+|from \w+|untimed)( +|$))*$/.test(options))
+    throw refuse('an option is a "title", NAME=VALUE, from COMMIT, or untimed');
   const unquoted = options.replace(/"[^"]+"/g, '');
   return {
     test,
@@ -52,6 +54,9 @@ export function parseRow(line: string): Row {
     seconds: seconds === '' ? undefined : Number(seconds),
     selectedBy: wordsIn(selectedBy),
     titles: Array.from(options.matchAll(/"([^"]+)"/g), ([, title = '']) => title),
+    variables: Object.fromEntries(
+      Array.from(unquoted.matchAll(/([A-Z_]+)=(\S+)/g), (found) => found.slice(1)),
+    ),
     from: /from (\w+)/.exec(unquoted)?.[1],
     isUntimed: unquoted.includes('untimed'),
   };
@@ -66,7 +71,8 @@ export const EXCUSED_PATHS: readonly string[] = linesUnder('Folder', PAGE)
   .flatMap(([paths = '', why]) => (why ? wordsIn(paths) : []));
 
 export const isFile = ({ test }: Row): boolean => test.endsWith('.test.ts');
-export const isShortForm = ({ titles }: Row): boolean => titles.length > 0;
+export const isShortForm = ({ titles, variables }: Row): boolean =>
+  titles.length + Object.keys(variables).length > 0;
 
 /** Returns the row of a file's short form or of the whole file, or undefined if the table has none. */
 export const rowOf = (file: string, isShort: boolean): Row | undefined =>
@@ -78,7 +84,7 @@ export const withoutRepeats = (rows: readonly Row[]): readonly Row[] =>
 
 export interface Duration {
   readonly file: string;
-  /** True if only the tests with certain titles have run. */
+  /** True if a short form of the file has run. */
   readonly isShort: boolean;
   readonly seconds: number;
 }

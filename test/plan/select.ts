@@ -1,6 +1,7 @@
 /** Selects the rows of test/levels.md for changed files. */
-import { isShortForm, ROWS, type Row } from '../table.ts';
+
 import { withImporters } from './importers.ts';
+import { isShortForm, ROWS, type Row } from './table.ts';
 
 export const contains = (folder: string, path: string): boolean => `${path}/`.startsWith(`${folder}/`);
 
