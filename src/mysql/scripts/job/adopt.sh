@@ -23,10 +23,10 @@ fi
 
 place() {
   : >"$COPY/restore-done"
-  sync
+  sync_volume
   [ ! -e "$VOLUME/data" ] || rmdir "$VOLUME/data"
   mv "$COPY" "$VOLUME/data"
-  sync
+  sync_volume
   tell
   rm -rf "$JOB"
   say 'the data is in place'

@@ -43,6 +43,9 @@ give_up() {
   [ ! -w "$TERMINATION_LOG" ] || printf '%s' "$*" >"$TERMINATION_LOG"
   exit 1
 }
+# Flushes the volume's file system. A plain sync also waits for all other volumes of the node, of which one
+# may hang, so it serves only where coreutils is too old for -f.
+sync_volume() { sync -f "$VOLUME" 2>/dev/null || sync; }
 # quoted TEXT: Prints the text as a string literal for SQL or for a MySQL option file.
 quoted() {
   local text=${1//\\/\\\\}; text=${text//\'/\\\'}

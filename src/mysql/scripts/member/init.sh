@@ -37,8 +37,8 @@ fi
 [ -z "${INIT_SQL_KIND:-}" ] || : >"$DATA.new/init-sql-due"
 # Without auto.cnf, each server generates its own server_uuid at its first start.
 rm -f "$DATA.new/auto.cnf"
-sync
+sync_volume
 [ ! -e "$DATA" ] || rmdir "$DATA"
 mv "$DATA.new" "$DATA"
-sync
+sync_volume
 say "data directory is ready"
