@@ -428,7 +428,7 @@ spec:
                   description: Ordinal of the member that should be the primary. A change is a planned switchover.
                 replication:
                   type: object
-                  description: How far secondaries may fall behind. A change restarts nothing.
+                  description: How far secondaries may fall behind, and how long a volume may hang. A change restarts nothing.
                   properties:
                     maxLagSeconds:
                       type: integer
@@ -444,6 +444,17 @@ spec:
                       minimum: 0
                       maximum: 86400
                       description: 'How long sessions on a secondary or a follower may hold up a replicated transaction with their locks. Then they are ended. On a newly elected primary they are ended at once. Default: 30.'
+                    diskTimeoutSeconds:
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 86400
+                      x-kubernetes-validations:
+                        - rule: self == 0 || self >= 5
+                          message: "a busy volume can take seconds for a write: use at least 5, or 0 to keep such a member in its group"
+                      description: >-
+                        How long a member's volume may hang while those of all other members work. Its server is then killed, so that the
+                        group goes on without it. 0 turns that off. Default: 15.
                 rowComparison:
                   type: object
                   description: >-
@@ -1100,6 +1111,7 @@ spec:
                       message: { type: string, description: What keeps this member from serving. }
                       lagSeconds: { type: integer, format: int64, description: 'For how long the oldest transaction that this secondary has not applied has been waiting. Rounded down to 5, 10, 30, 60, 120, 300, 600, 1800 or whole hours. Absent below 5.' }
                       lagging: { type: boolean, description: True if the member's lag exceeds `spec.replication.maxLagSeconds`. It is then out of the read Service while another secondary serves. }
+                      disk: { type: string, description: "Stalled while the member's volume hangs, and Recovered for the rest of the hour after the member has left its group for that reason. Absent otherwise." }
                       blockersEndedAt: { type: string, format: date-time, description: When the member's agent last ended sessions that blocked replication. An Event names them. }
                       agentFailure: { type: string, description: Why the member's agent is failing. The MySQL server may still be serving. }
                       awaitsRestart:

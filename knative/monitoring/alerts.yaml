@@ -101,6 +101,14 @@ spec:
             summary: The Mysql {{ $labels.namespace }}/{{ $labels.name }} no longer replicates from its source
             description: For five minutes, the replication channel of a follower has been broken
             runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlfollowbroken
+        - alert: MysqlDiskStalled
+          expr: max by (namespace, name, member) (mysql_cluster_member_disk_info{disk="Stalled"})
+          for: 1m
+          labels: { severity: warning }
+          annotations:
+            summary: The volume of {{ $labels.member }} of the Mysql {{ $labels.namespace }}/{{ $labels.name }} hangs
+            description: For a minute, the volume of a member has completed no write
+            runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqldiskstalled
         - alert: MysqlReplicaLagging
           expr: max by (namespace, name) (mysql_cluster_member_lag_seconds{lagging="true"})
           for: 5m

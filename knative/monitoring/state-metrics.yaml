@@ -60,6 +60,13 @@ spec:
           each:
             type: Gauge
             gauge: { path: [status, members], valueFrom: [lagSeconds], nilIsZero: true, labelsFromPath: { member: [name], lagging: [lagging] } }
+        - name: member_disk_info
+          help: 1 for each member; the label disk is Stalled while its volume hangs, as in status.members[].disk
+          each:
+            type: Info
+            info:
+              path: [status, members]
+              labelsFromPath: { member: [name], disk: [disk] }
         - name: member_last_crash
           help: When mysqld of a member last crashed; absent if it never did
           each:

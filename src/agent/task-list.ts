@@ -31,6 +31,7 @@ import { componentsPort } from './adapters/read-components.ts';
 import { tlsPort } from './adapters/reload-tls-certificate.ts';
 import { roleLabelsPort } from './adapters/role-label-requests.ts';
 import type { PodContext } from './adapters/shared-dependencies.ts';
+import { stalledDiskPort } from './adapters/stalled-disk.ts';
 import { stallPort } from './adapters/stalled-group.ts';
 import { rowComparisonPort } from './adapters/standing-comparison.ts';
 import { archivePort, archiveTiming } from './adapters/storage/call-archiver.ts';
@@ -58,6 +59,9 @@ import { closingSessions } from './tasks/close-sessions-on-demotion.ts';
 import { comparingWrittenTables } from './tasks/comparison/schedule-rounds.ts';
 import { applyingConfig } from './tasks/config/apply-on-change.ts';
 import { watchingSettings } from './tasks/config/notify-on-set-global.ts';
+import { leavingOnStalledDisk } from './tasks/disk/leave-on-stall.ts';
+import { TestWrites } from './tasks/disk/test-writes.ts';
+import { vouchingForVolume } from './tasks/disk/vouch-for-volume.ts';
 import { managingEvents } from './tasks/events/keep-scheduled-events-on-primary.ts';
 import { schedulingReplicationChecks } from './tasks/follow/schedule-replication-checks.ts';
 import { watchingIdle } from './tasks/idle-detection.ts';
@@ -110,6 +114,12 @@ export function agentTasksOf(context: Context, publisher: Publisher, pod: PodCon
   const handover = switchingOverBeforeStop(context, handoverPort(pod), sessions, evidence.finish);
   const progress = new ArchiveProgress();
   const rotation = new SystemPasswordRotation(context, rotationPort(pod));
+  const writable = writablePort(pod);
+  const testWrites = new TestWrites(context.clock, writable.probeVolume);
+  const vouching = {
+    isRequested: () => pod.server.areTestWritesRequested,
+    isTerminating: handover.isTerminating,
+  };
 
   const tasks = {
     routing: skipDuringTakeover(relabellingPodsOnElection(context, roleLabelsPort(pod))),
@@ -129,7 +139,9 @@ export function agentTasksOf(context: Context, publisher: Publisher, pod: PodCon
     storage: managingStorage(context, storagePort(pod), progress, storageTiming(pod)),
     queryLogs: rotatingQueryLogs(context, queryLogsPort(pod)),
     archive: callingArchiver(context, archivePort(pod), progress, archiveTiming(pod)),
-    writable: checkingWritable(context, writablePort(pod)),
+    writable: checkingWritable(context, { ...writable, probeVolume: testWrites.run }),
+    disk: leavingOnStalledDisk(context, stalledDiskPort(pod), testWrites),
+    vouch: vouchingForVolume(context, vouching, testWrites),
     tables: skipDuringTakeover(watchingTables(context, tablesPort(pod), findings)),
     rejected: skipDuringTakeover(
       reportingRejectedWrites(context, rejectedWritesPort(pod), findings, rejectedWritesTicks(pod)),

@@ -417,7 +417,7 @@ paused?: boolean
  */
 primary?: number
 /**
- * How far secondaries may fall behind. A change restarts nothing.
+ * How far secondaries may fall behind, and how long a volume may hang. A change restarts nothing.
  */
 replication?: {
 /**
@@ -428,6 +428,10 @@ maxLagSeconds?: number
  * How long sessions on a secondary or a follower may hold up a replicated transaction with their locks. Then they are ended. On a newly elected primary they are ended at once. Default: 30.
  */
 applierGracePeriodSeconds?: number
+/**
+ * How long a member's volume may hang while those of all other members work. Its server is then killed, so that the group goes on without it. 0 turns that off. Default: 15.
+ */
+diskTimeoutSeconds?: number
 }
 /**
  * The standing comparison of the members' rows. In a group, it compares the tables that were written, without row locks. A change restarts nothing.
@@ -1265,6 +1269,10 @@ lagSeconds?: number
  * True if the member's lag exceeds `spec.replication.maxLagSeconds`. It is then out of the read Service while another secondary serves.
  */
 lagging?: boolean
+/**
+ * Stalled while the member's volume hangs, and Recovered for the rest of the hour after the member has left its group for that reason. Absent otherwise.
+ */
+disk?: string
 /**
  * When the member's agent last ended sessions that blocked replication. An Event names them.
  */

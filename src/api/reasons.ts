@@ -42,7 +42,8 @@ export const STATES = {
   Fencing: 'the primary is being made read-only for `spec.readOnly`, or writable again',
   NotWritable: 'the group has a primary, but writes do not commit. The reason of Available is the cause',
   InitSqlFailed: '`spec.initSql` has failed or cannot start',
-  StorageDegraded: 'the volume of a secondary is full or fails',
+  StorageDegraded:
+    'the volume of a member is full, fails or hangs, or `spec.primary` waits for a member whose volume has hung',
   Unsafe:
     'a member has a setting that can lose writes, or the members may have different rows and cannot be compared. The Mysql keeps serving',
   AgentFailing: 'the agent of a member cannot be pulled, crashes or hangs. MySQL keeps serving',
@@ -162,6 +163,8 @@ export type ReasonOf<Type extends ConditionType> = Type extends 'Protected'
  */
 export const EVENTS = {
   MemberCrashed: 'mysqld of a member has crashed, or was killed for lack of memory',
+  DiskStalled: "a member's volume has completed no write for several seconds",
+  DiskRecovered: 'the volume of a member that has left its group for that reason works again',
   PrimaryChanged: 'another member is the primary now',
   SessionsEnded:
     'sessions were ended because they blocked a planned change or replication; the message names them',

@@ -122,6 +122,11 @@ const CASES: readonly (readonly [string, Series, readonly string[]])[] = [
   ['a healthy cluster', HEALTHY, []],
   ['a secondary within its bound', but({ [`mysql_cluster_member_lag_seconds{${SHOP}}`]: always(120) }), []],
   [
+    'a member whose volume hangs',
+    but({ [`mysql_cluster_member_disk_info{${SHOP}, member="shop-0", disk="Stalled"}`]: always(1) }),
+    ['MysqlDiskStalled'],
+  ],
+  [
     'a secondary past its bound',
     but({ [`mysql_cluster_member_lag_seconds{${SHOP}, lagging="true"}`]: always(60) }),
     ['MysqlReplicaLagging'],

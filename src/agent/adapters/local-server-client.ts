@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import type { Texts } from '../../mysql/agent-protocol/agent-published-values.ts';
+import { ARE_TEST_WRITES_REQUESTED } from '../../mysql/agent-protocol/disk-codecs.ts';
 import { dialectFor } from '../../mysql/dialect-for-version.ts';
 import type { Dialect } from '../../mysql/dialects/dialect.ts';
 import { IS_PROBE_ANNOUNCED } from '../../mysql/group/admin-port-probe-sql.ts';
@@ -32,7 +33,8 @@ const IDLE_TIMEOUT_SECONDS = 60;
 
 const statusQuery = ({ ownRole }: Dialect): string =>
   `SELECT IFNULL(MAX(IF(MEMBER_ID = @@server_uuid, MEMBER_STATE, NULL)), 'OFFLINE') AS state, ${ownRole} AS role, COUNT(*) AS total,` +
-  ` ${IS_PROBE_ANNOUNCED} AS probe, SUM(MEMBER_STATE = 'ONLINE' AND MEMBER_ID <> @@server_uuid) AS peers,` +
+  ` ${IS_PROBE_ANNOUNCED} AS probe, ${ARE_TEST_WRITES_REQUESTED} AS vouch,` +
+  ` SUM(MEMBER_STATE = 'ONLINE' AND MEMBER_ID <> @@server_uuid) AS peers,` +
   ` SUM(MEMBER_STATE = 'UNREACHABLE') AS unreachable, @@global.super_read_only AS readonly, ${IS_STANDALONE} AS marked FROM performance_schema.replication_group_members`;
 
 /**
@@ -54,6 +56,8 @@ export class LocalServer implements Sql, StatusPort, PublishPort {
    * member.
    */
   isProbeAnnounced = false;
+  /** True if the last status query found that another member's agent asks for test writes. */
+  areTestWritesRequested = false;
   readonly #socket: string;
   readonly #log: Log;
   #session: Session | undefined;
@@ -79,6 +83,7 @@ export class LocalServer implements Sql, StatusPort, PublishPort {
       this.#logRefusal(error);
     }
     this.isProbeAnnounced = row?.probe === '1';
+    this.areTestWritesRequested = row?.vouch === '1';
     const standalone = row?.state === 'OFFLINE' && row.marked === '1';
     return {
       state: standalone ? 'ONLINE' : ((row?.state as MemberState | undefined) ?? 'DOWN'),

@@ -46,6 +46,8 @@ export interface HandoverPort {
 
 export interface Handover {
   readonly task: Task;
+  /** Returns true once the preStop hook has announced that the server will shut down. */
+  isTerminating(): boolean;
   /**
    * Called after SIGTERM. Resolves when any handover has finished and the agent may exit. The agent's main
    * loop must keep running until then.
@@ -231,6 +233,7 @@ export function switchingOverBeforeStop(
       status = tick;
       begin();
     },
+    isTerminating: () => stop !== undefined,
     async finish() {
       const until = clock.now() + HOOK_TIMEOUT_MS;
       // Stop waiting if the server is down, because the preStop hook does not wait for a handover then.

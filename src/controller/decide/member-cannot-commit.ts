@@ -8,6 +8,7 @@ import { isDiskBlocker } from '../../mysql/agent-protocol/write-blocker-reasons.
 import { abbreviateList } from '../../util/abbreviate-list.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { isReadOnlyPrimary } from '../facts/write-blockers.ts';
+import { STALLED } from '../features/disk/facts.ts';
 import { describeWriteBlockers } from './message-parts.ts';
 import type { Rule } from './rule-types.ts';
 import { canSwitchTo, switchingOver } from './switching-over.ts';
@@ -23,7 +24,9 @@ export const leavingBlockedPrimary: Rule = (facts) => {
   if (!primary?.pod || primary.deleting || !target || target.ordinal === primary.ordinal) return undefined;
   if (facts.settings.keepsPrimary) return undefined;
   const others = members.filter(({ ordinal }) => ordinal !== primary.ordinal);
-  const canCarryOn = others.length >= 2 && others.every(({ steady, blocker }) => steady && !blocker);
+  const canCarryOn =
+    others.length >= 2 &&
+    others.every(({ steady, blocker, disk }) => steady && !blocker && disk !== 'Stalled');
   if (!canCarryOn || !canSwitchTo(facts, target)) return undefined;
   if (primary.blocker === 'TooManyConnections' && primary.lockedOut) return switchingOver(facts);
   if (!isDiskBlocker(primary.blocker)) return undefined;
@@ -72,12 +75,20 @@ function lockHolders({ blocker, report }: MemberView): string {
 }
 
 /**
- * Reports members whose volume is full or failing. A secondary with such a volume stays ONLINE but falls
- * behind.
+ * Reports members whose volume is full, fails or hangs. A secondary with such a volume stays ONLINE but falls
+ * behind. It also reports that spec.primary waits for a member whose volume has hung lately.
  */
-export const storageDegraded: Rule = ({ online }) => {
-  const failing = online.filter(({ blocker }) => isDiskBlocker(blocker));
-  return failing.length === 0
-    ? undefined
-    : { state: 'StorageDegraded', message: describeWriteBlockers(failing), transitional: false };
+export const storageDegraded: Rule = ({ online, primary, preferredPrimary: target }) => {
+  const message = [
+    describeWriteBlockers(online.filter(({ blocker }) => isDiskBlocker(blocker))),
+    ...online.flatMap(({ name, blocker, disk }) =>
+      disk === 'Stalled' && !blocker ? `${name} ${STALLED}.` : [],
+    ),
+    target?.disk === 'Recovered' &&
+      target.ordinal !== primary?.ordinal &&
+      `${target.name} has left the group because its volume hung, so it becomes the primary only an hour after that. To end the wait, change spec.primary or delete the pod ${target.name}.`,
+  ]
+    .filter(Boolean)
+    .join(' ');
+  return message ? { state: 'StorageDegraded', message, transitional: false } : undefined;
 };

@@ -54,6 +54,10 @@ export const rollingOut: Rule = (facts) => {
   const outdated = facts.staying.filter((view) => view.outdated);
   if (!facts.group || outdated.length === 0) return undefined;
   const secondary = outdated.findLast((view) => view.ordinal !== primary?.ordinal);
+  // Replace no pod beside a member whose volume hangs or fails, because only one working copy might be left.
+  // The rule `storageDegraded` reports the cause.
+  const isIll = ({ disk, blocker }: MemberView) => disk === 'Stalled' || blocker === 'DiskError';
+  if (facts.staying.some((view) => view !== (secondary ?? primary) && isIll(view))) return undefined;
   if (secondary) return replaceMemberPod(secondary, `is outdated: replacing it (${outdated.length} to go)`);
   // Do not replace the primary while another member has a full or failing volume, because that member could
   // become the next primary. The rule `storageDegraded` reports the cause.
@@ -83,10 +87,12 @@ const whyNot = ({ report }: MemberView): string =>
 /**
  * Chooses the next primary: the updated member with the least replica lag. A tie goes to spec.primary, and
  * then to the member that was replaced first, because the last one has only just joined and has cold caches.
+ * A member whose volume has hung lately is the last choice.
  */
 function successorOf({ staying, preferredPrimary }: Facts): MemberView | undefined {
   const candidates = [preferredPrimary ?? [], staying.toReversed()].flat();
-  return freshestOf(candidates.filter((view) => !view.outdated));
+  const updated = candidates.filter((view) => !view.outdated);
+  return freshestOf(updated.filter(({ disk }) => !disk)) ?? freshestOf(updated);
 }
 
 export function replaceMemberPod({ name, pod }: MemberView, why: string): Conclusion {

@@ -231,7 +231,7 @@ export const rules: readonly Rule[] = [
   notWritable,
   // If spec.initSql cannot continue, report the cause and the remedy.
   initSqlFailed,
-  // Report a secondary whose volume is full or failing, with the remedy.
+  // Report a member whose volume is full, fails or hangs, with the remedy.
   storageDegraded,
   // To scale up a standalone member, start its group, or report the tables that prevent that.
   convertingStandaloneToGroup,

@@ -219,9 +219,9 @@ const abandonLostJobs: Step = ({ observed }) =>
 
 /**
  * Joins members that are OFFLINE or in ERROR to the existing group, unless they are to be removed, have
- * errant transactions or have an incomplete clone. A restarted member waits until the group has expelled its
- * old entry, because the group would refuse it until then. Repeated failures are retried with backoff.
- * Members that need a clone join one at a time.
+ * errant transactions, an incomplete clone or a volume that hangs. A restarted member waits until the group
+ * has expelled its old entry, because the group would refuse it until then. Repeated failures are retried
+ * with backoff. Members that need a clone join one at a time.
  */
 const join: Step = (facts, { isRebuilding }) => {
   const { online, staying } = facts;
@@ -237,6 +237,7 @@ const join: Step = (facts, { isRebuilding }) => {
       (report.state === 'OFFLINE' || report.state === 'ERROR') &&
       !report.cloning &&
       !view.halfCloned &&
+      view.disk !== 'Stalled' &&
       view !== memberToRebuild(facts) &&
       !isInJoinBackoff(report) &&
       !isStuckApplying(report) &&

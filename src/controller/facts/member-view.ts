@@ -19,6 +19,7 @@ import type {
   SuccessfulReport,
 } from '../../mysql/members-interface.ts';
 import { agentHealthOf, hasPublished, type MemberAgent } from '../features/agent/facts.ts';
+import { type Disk, diskOf, STALLED } from '../features/disk/facts.ts';
 import { lagOf } from '../features/lag/facts.ts';
 import type { Observed } from '../observe/observed.ts';
 import { awaitsDefaultClass, lacksClassPhrase } from './claim-without-class.ts';
@@ -57,6 +58,8 @@ export interface MemberView extends Unresponsiveness {
   readonly lockedOut: boolean;
   /** The reason why a write would not commit on this member. */
   readonly blocker: Blocker | undefined;
+  /** Whether the member's volume hangs or has hung lately. Undefined if it works. */
+  readonly disk: Disk | undefined;
   /**
    * The member's state as the group's majority sees it. Outside the group, it is the state that the member
    * itself reports, or the reason why there is no report.
@@ -158,6 +161,7 @@ export function memberViewOf(ordinal: number, context: MemberContext): MemberVie
   const anyPublishes = reports.some((one) => one.answered && hasPublished(one));
   const agent = pod && agentHealthOf(pod, report, observed.at, anyPublishes);
   const blocker = queryResult && blockerOf(queryResult, observed, agent);
+  const disk = pod && diskOf(report, agent, lastStatus);
   // `busy` says that the server is only restarting or leaving its group. A crashing container refuses
   // connections in the same way, so ignore `busy` if the pod has a problem.
   const busy =
@@ -174,6 +178,7 @@ export function memberViewOf(ordinal: number, context: MemberContext): MemberVie
     lockedOut: queryResult?.answered === false && queryResult.lockedOut === true,
     ...(!group && !report && unresponsivenessInOutage(busy, lastStatus, observed)),
     blocker,
+    disk,
     state: pod ? (peer?.state ?? report?.state ?? (trouble ? 'NotReady' : 'Unanswering')) : 'Missing',
     role: peer?.role,
     lag: lagOf(peer, report, lastStatus),
@@ -185,7 +190,7 @@ export function memberViewOf(ordinal: number, context: MemberContext): MemberVie
     declaredLost,
     halfCloned,
     ...revisionOf({ pod, report, agent }, isStuck, observed),
-    trouble: trouble?.why ?? reportedTrouble(queryResult, blocker),
+    trouble: trouble?.why ?? reportedTrouble(queryResult, blocker, disk),
     progress:
       queryResult && pod && !trouble
         ? describeJoinProgress(queryResult, pod, groupTransactions, observed.at)
@@ -215,7 +220,12 @@ function revisionOf(
   };
 }
 
-function reportedTrouble(queryResult: MemberReport | undefined, blocker: MemberView['blocker']): string {
+function reportedTrouble(
+  queryResult: MemberReport | undefined,
+  blocker: MemberView['blocker'],
+  disk: MemberView['disk'],
+): string {
+  if (disk === 'Stalled') return STALLED;
   if (!queryResult) return '';
   // Describe what blocks the member's writes only if the member responded, if only with "Too many
   // connections". Otherwise that cause comes from the last status, so report the connection failure instead.

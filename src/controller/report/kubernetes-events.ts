@@ -12,6 +12,7 @@ import { isNote } from '../facts/account-drift.ts';
 import type { Facts } from '../facts/facts.ts';
 import { hasBlockedPrimary } from '../facts/outage-duration.ts';
 import { backupEvents, restoreEvents } from '../features/backup/report.ts';
+import { diskEvents } from '../features/disk/report.ts';
 import {
   areDifferencesAccepted,
   promotionBlockedMessage,
@@ -27,6 +28,7 @@ export function kubernetesEventsOf(
 ): readonly EventToRecord[] {
   return [
     ...crashEvents(facts, status),
+    ...diskEvents(facts),
     ...stateEvents(facts, decision),
     ...roleEvents(facts, decision, status),
     ...warningEvents(facts, status),

@@ -48,6 +48,7 @@ function memberStatus(view: MemberView): MemberStatus {
     name: view.name,
     state: view.state,
     ...(view.role ? { role: view.role } : {}),
+    ...(view.disk ? { disk: view.disk } : {}),
     ...(view.agent?.failure ? { agentFailure: view.agent.failure } : {}),
     ...(view.version ? { version: view.version } : {}),
     ...(!serving && view.trouble ? { message: view.trouble.slice(0, 1_000) } : {}),

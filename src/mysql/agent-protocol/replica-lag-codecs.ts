@@ -10,9 +10,15 @@ export interface ReplicationSettings {
   /** The replica lag above which a secondary counts as lagging. 0 means no limit. */
   readonly maxLagSeconds: number;
   readonly applierGracePeriodSeconds: number;
+  /** How long a member's volume may hang before the member leaves its group. 0 means that it stays. */
+  readonly diskTimeoutSeconds: number;
 }
 
-export const DEFAULT_REPLICATION: ReplicationSettings = { maxLagSeconds: 60, applierGracePeriodSeconds: 30 };
+export const DEFAULT_REPLICATION: ReplicationSettings = {
+  maxLagSeconds: 60,
+  applierGracePeriodSeconds: 30,
+  diskTimeoutSeconds: 15,
+};
 
 /** The ConfigMap key for spec.replication. The key exists only if the spec has that field. */
 export const REPLICATION_KEY = 'replication';

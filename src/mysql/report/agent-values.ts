@@ -12,7 +12,7 @@ import { ddlCountIn, showDdlCounters } from './ddl-counters.ts';
  * Selects the agent's user variables. Only the local account counts, because any client could set variables
  * of these names.
  */
-const PUBLISHED =
+export const PUBLISHED =
   'SELECT SUBSTRING(v.VARIABLE_NAME, 7) AS name, LEFT(CONVERT(v.VARIABLE_VALUE USING utf8mb4), 16000) AS value' +
   ' FROM performance_schema.user_variables_by_thread v JOIN performance_schema.threads t USING (THREAD_ID)' +
   ` WHERE ${IS_LOCAL_ACCOUNT} AND LEFT(v.VARIABLE_NAME, 6) = 'agent_' ORDER BY t.THREAD_ID`;

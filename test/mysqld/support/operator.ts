@@ -29,6 +29,8 @@ import { ACCESS } from './group.ts';
 import type { Pod } from './pod.ts';
 
 export interface Operator {
+  /** Answers a request to the embedded Kubernetes API, as from a member's agent. */
+  readonly serve: ReturnType<typeof handlerFor>;
   /** Creates or updates the Mysql, as a user does. */
   apply(annotations?: Readonly<Record<string, string>>, spec?: Partial<MysqlSpec>): void;
   /** Returns the Mysql's `status.primary`. */
@@ -88,6 +90,7 @@ export function operatorOf(
   };
   const own = ports();
   return {
+    serve: handlerFor(api),
     apply: (annotations = {}, spec = {}) =>
       applyMysql(cluster, REF, { size: pods.length, image: 'mysql:8.4', ...spec }, annotations),
     primary: () => (live()?.status as { primary?: string } | undefined)?.primary,

@@ -38,6 +38,7 @@ import { settings } from './areas/settings.ts';
 import { shutdown } from './areas/shutdown.ts';
 import { sleep } from './areas/sleep.ts';
 import { sources } from './areas/sources.ts';
+import { stalledDisk } from './areas/stalled-disk.ts';
 import { starts } from './areas/starts.ts';
 import { tenants } from './areas/tenants.ts';
 import { undo } from './areas/undo.ts';
@@ -71,6 +72,7 @@ export const guards: readonly Guard[] = [
   ...routing,
   ...initialization,
   ...writeBlockers,
+  ...stalledDisk,
   ...volumeGrowth,
   ...purge,
   ...memberChanges,

@@ -1,0 +1,35 @@
+/**
+ * Makes the agent's test writes to the volume, one at a time. Each call that hangs there occupies one of
+ * Node's four I/O threads, so all tasks share the running write.
+ */
+import type { Clock } from '../task-types.ts';
+
+/** The fault that a test write has found, or else the number of free bytes. */
+export type TestWriteResult = 'DiskFull' | 'DiskError' | number;
+
+export class TestWrites {
+  readonly #clock: Clock;
+  readonly #write: () => Promise<TestWriteResult>;
+  #running: { readonly since: number; readonly result: Promise<TestWriteResult> } | undefined;
+
+  constructor(clock: Clock, write: () => Promise<TestWriteResult>) {
+    this.#clock = clock;
+    this.#write = write;
+  }
+
+  /** When the running write began, by `Clock.now`, or undefined if none runs. */
+  get runningSince(): number | undefined {
+    return this.#running?.since;
+  }
+
+  /** Starts a write unless one is running, and returns its result. */
+  readonly run = (): Promise<TestWriteResult> => {
+    this.#running ??= {
+      since: this.#clock.now(),
+      result: this.#write().finally(() => {
+        this.#running = undefined;
+      }),
+    };
+    return this.#running.result;
+  };
+}

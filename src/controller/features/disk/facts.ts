@@ -1,0 +1,30 @@
+/** Determines whether a member's volume hangs, or has hung lately. Only the member's agent can see that. */
+import type { MemberStatus } from '../../../api/mysql.ts';
+import { readValue } from '../../../mysql/agent-protocol/agent-published-values.ts';
+import type { SuccessfulReport } from '../../../mysql/members-interface.ts';
+import { hasPublished, type MemberAgent } from '../agent/facts.ts';
+
+/** `Recovered` means that the member has left its group for a stalled volume within the last hour. */
+export type Disk = 'Stalled' | 'Recovered';
+
+/** The phrase that follows the name of a member with a stalled volume. */
+export const STALLED = 'has a volume that hangs: check the storage and the node';
+
+/**
+ * Returns the state of a member's volume, or undefined if it works. A server that was killed for its volume
+ * does not answer until the volume does, so the last status holds meanwhile.
+ */
+export function diskOf(
+  report: SuccessfulReport | undefined,
+  agent: MemberAgent | undefined,
+  before: MemberStatus | undefined,
+): Disk | undefined {
+  const { isStalled, hasLeft } = readValue(report?.agent, 'disk') ?? {};
+  if (isStalled) return 'Stalled';
+  if (hasLeft) return 'Recovered';
+  if (report && hasPublished(report)) return undefined;
+  if (before?.disk === 'Recovered') return 'Recovered';
+  // An agent that keeps failing must not keep its member out of the group.
+  const mayStillHang = !report || (agent?.isAway && !agent.failure);
+  return before?.disk === 'Stalled' && mayStillHang ? 'Stalled' : undefined;
+}
