@@ -33,6 +33,12 @@ test('`kubectl mysql status` shows how often a member has crashed, and the last 
   assert.match(shown({ crashes }), /^Crashes of db-0: 2, the last .* ago \(OOMKilled\)\.$/m);
 });
 
+test('`kubectl mysql status` marks an ONLINE member whose volume hangs', () =>
+  assert.match(
+    shown({ members: [{ name: 'db-0', state: 'ONLINE', disk: 'Stalled' }] }),
+    /^db-0 .* its volume hangs$/m,
+  ));
+
 test('`kubectl mysql status` shows why writes were rejected', () => {
   const condition = { type: 'WritesRejected', reason: 'IncompatibleTable', lastTransitionTime: '' };
   assert.match(shown({ conditions: [{ ...condition, status: 'True', message: 'No key.' }] }), /^No key\.$/m);

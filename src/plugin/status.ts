@@ -127,14 +127,14 @@ export function details(
     '',
     table([
       ['MEMBER', 'ROLE', 'STATE', 'VERSION', ...(usage ? ['VOLUME'] : []), ...(hasLag ? ['LAG'] : []), ''],
-      ...(status?.members ?? []).map(({ name, role, state, version, message, lagSeconds, lagging }) => [
+      ...(status?.members ?? []).map(({ name, role, state, version, message, disk, lagSeconds, lagging }) => [
         name,
         role?.toLowerCase() ?? '-',
         paint(state === 'ONLINE' ? 'green' : 'red', state),
         version ?? '-',
         ...(usage ? [volumeOf(name)] : []),
         ...(hasLag ? [lagText(lagSeconds, lagging)] : []),
-        unlessShown(message) || (explainMemberState(state) ?? ''),
+        unlessShown(message) || (disk === 'Stalled' ? 'its volume hangs' : (explainMemberState(state) ?? '')),
       ]),
     ]),
     '',

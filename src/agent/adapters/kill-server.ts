@@ -8,7 +8,12 @@ import type { PodContext } from './shared-dependencies.ts';
 
 export const serverPid = ({ folders }: PodContext): string => readLine(folders.run, 'mysqld.pid');
 
-export async function killServer(pod: PodContext, pid: string = serverPid(pod)): Promise<void> {
+/** Returns whether the server was killed. It is not if it has restarted with another pid meanwhile. */
+export async function tryToKillServer(pod: PodContext, pid: string = serverPid(pod)): Promise<boolean> {
   if (pid === serverPid(pod)) disarmCrashDetection(pod);
-  await pod.tools.run('kill', { tool: 'kill', args: [pid] });
+  return (await pod.tools.run('kill', { tool: 'kill', args: [pid] })).exitCode === 0;
+}
+
+export async function killServer(pod: PodContext, pid?: string): Promise<void> {
+  await tryToKillServer(pod, pid);
 }

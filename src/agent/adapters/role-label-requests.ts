@@ -64,16 +64,25 @@ export function roleLabelsPort(pod: PodContext): RoleLabelsPort {
     token: () => readLine(folders.token, 'token'),
     group: () => groupOf(server),
     provenView: (signal) => server.inSession(signal, provenView, VIEW_TIMEOUT_MS).catch(() => undefined),
-    async withApi(signal, work) {
-      // HTTP connections are kept only for this call, because the next call may be months away.
-      const agent = new ConnectTimeoutAgent({ keepAlive: true, maxSockets: 1 });
-      try {
-        return await work(apiOf(pod, agent, signal));
-      } finally {
-        agent.destroy();
-      }
-    },
+    withApi: (signal, work) => withApi(pod, signal, work),
   };
+}
+
+type Api = RoutingApi & { getMysql(): Promise<Mysql> };
+
+/** Runs `work` with a client of the Kubernetes API that has the agent's token. */
+export async function withApi<Value>(
+  pod: PodContext,
+  signal: AbortSignal,
+  work: (api: Api) => Promise<Value>,
+): Promise<Value> {
+  // HTTP connections are kept only for this call, because the next call may be months away.
+  const agent = new ConnectTimeoutAgent({ keepAlive: true, maxSockets: 1 });
+  try {
+    return await work(apiOf(pod, agent, signal));
+  } finally {
+    agent.destroy();
+  }
 }
 
 class ConnectTimeoutAgent extends Agent {
@@ -88,11 +97,7 @@ class ConnectTimeoutAgent extends Agent {
   }
 }
 
-function apiOf(
-  { env, folders, namespace, cluster }: PodContext,
-  agent: Agent,
-  signal: AbortSignal,
-): RoutingApi {
+function apiOf({ env, folders, namespace, cluster }: PodContext, agent: Agent, signal: AbortSignal): Api {
   const { KUBERNETES_SERVICE_HOST: host = '', KUBERNETES_SERVICE_PORT: port = '443' } = env;
   const options: RequestOptions = {
     agent,
@@ -108,11 +113,12 @@ function apiOf(
       },
     );
 
+  const getMysql = async () =>
+    (await call({ method: 'GET', path: objectPath('Mysql', namespace, cluster) })) as Mysql;
+
   return {
-    async isPaused() {
-      const mysql = (await call({ method: 'GET', path: objectPath('Mysql', namespace, cluster) })) as Mysql;
-      return mysql.spec.paused === true;
-    },
+    getMysql,
+    isPaused: async () => (await getMysql()).spec.paused === true,
     async getPod(name) {
       const { metadata } = (await call({
         method: 'GET',

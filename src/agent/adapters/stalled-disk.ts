@@ -1,17 +1,17 @@
 /** Gathers the evidence that only this member's volume hangs, and kills its server on request. */
 import { lookup } from 'node:dns/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { readValue } from '../../mysql/agent-protocol/agent-published-values.ts';
+import { readValue, type Texts } from '../../mysql/agent-protocol/agent-published-values.ts';
 import { REQUEST_TEST_WRITES } from '../../mysql/agent-protocol/disk-codecs.ts';
 import { REPLICATION_KEY, replicationSettingsIn } from '../../mysql/agent-protocol/replica-lag-codecs.ts';
 import { PUBLISHED } from '../../mysql/report/agent-values.ts';
 import type { Sql } from '../../mysql/sql/queryable.ts';
 import { inSession } from '../../mysql/sql/session.ts';
-import type { StalledDiskPort } from '../tasks/disk/leave-on-stall.ts';
-import { killServer } from './kill-server.ts';
+import type { StalledDiskPort, Witness } from '../tasks/disk/leave-on-stall.ts';
+import { tryToKillServer } from './kill-server.ts';
 import { peerLogin, readPeers } from './peer-login.ts';
 import { readLine } from './pod-local-file-io.ts';
-import { roleLabelsPort } from './role-label-requests.ts';
+import { withApi } from './role-label-requests.ts';
 import type { PodContext } from './shared-dependencies.ts';
 
 const TIMEOUT_MS = 2_000;
@@ -25,40 +25,43 @@ const PROGRESS =
   "SELECT CONCAT_WS(' ', CRC32(@@global.gtid_executed), (SELECT COUNT_MISC" +
   " FROM performance_schema.file_summary_by_event_name WHERE EVENT_NAME = 'wait/io/file/innodb/innodb_log_file'))";
 
-async function testWritesOf(peer: Sql): Promise<number | undefined> {
-  const rows = await peer.rows(PUBLISHED);
-  return readValue(
-    { test_writes: rows.find(({ name }) => name === 'test_writes')?.value ?? '' },
-    'test_writes',
-  );
+const valuesOf = async (peer: Sql): Promise<Texts> =>
+  Object.fromEntries((await peer.rows(PUBLISHED)).map(({ name, value }) => [name, value ?? '']));
+
+async function witnessOn(peer: Sql, signal: AbortSignal): Promise<Witness | undefined> {
+  const before = readValue(await valuesOf(peer), 'test_writes');
+  await peer.results(REQUEST_TEST_WRITES);
+  for (let left = POLLS; left > 0; left -= 1) {
+    await sleep(POLL_MS, undefined, { signal });
+    const values = await valuesOf(peer);
+    if ((readValue(values, 'test_writes') ?? before) === before) continue;
+    const states = (await peer.rows(STATES)).map(({ state }) => `${state}`);
+    return { states, lagSeconds: readValue(values, 'lag')?.seconds ?? 0 };
+  }
+  return undefined;
 }
 
 export function stalledDiskPort(pod: PodContext): StalledDiskPort {
   const { server, folders } = pod;
-  const routing = roleLabelsPort(pod);
   return {
     timeoutSeconds: () => replicationSettingsIn(readLine(folders.config, REPLICATION_KEY)).diskTimeoutSeconds,
     async findPeers(signal) {
       const peers = await server.inSession(signal, readPeers, TIMEOUT_MS);
       return Promise.all(peers.map(async (peer) => ({ ...peer, host: (await lookup(peer.host)).address })));
     },
-    viewAfterTestWrite: (peer, signal) =>
-      inSession({ ...peerLogin(folders, peer), timeout: TIMEOUT_MS, signal }, async (sql) => {
-        const before = await testWritesOf(sql);
-        await sql.results(REQUEST_TEST_WRITES);
-        for (let left = POLLS; left > 0; left -= 1) {
-          await sleep(POLL_MS, undefined, { signal });
-          const now = await testWritesOf(sql);
-          if (now !== undefined && now !== before)
-            return (await sql.rows(STATES)).map(({ state }) => `${state}`);
-        }
-        throw new Error(`the member at ${peer.host}:${peer.port} has not shown that its own volume works`);
-      }),
-    progress: (signal) => server.inSession(signal, async (sql) => `${await sql.value(PROGRESS)}`, TIMEOUT_MS),
-    async isPaused(signal) {
-      if (!routing.token()) throw new Error('the agent has no token to ask whether the Mysql is paused');
-      return routing.withApi(signal, (api) => api.isPaused());
+    async askForTestWrite(peer, signal) {
+      const login = { ...peerLogin(folders, peer), timeout: TIMEOUT_MS, signal };
+      const witness = await inSession(login, (sql) => witnessOn(sql, signal));
+      if (witness) return witness;
+      throw new Error(`the member at ${peer.host}:${peer.port} has not shown that its own volume works`);
     },
-    killServer: () => killServer(pod),
+    progress: (signal) => server.inSession(signal, async (sql) => `${await sql.value(PROGRESS)}`, TIMEOUT_MS),
+    async readMysql(signal) {
+      if (!readLine(folders.token, 'token')) throw new Error('the agent has no token to read the Mysql');
+      const { spec, status } = await withApi(pod, signal, (api) => api.getMysql());
+      const state = status?.conditions?.find(({ type }) => type === 'Ready')?.reason;
+      return { isPaused: spec.paused === true, state };
+    },
+    killServer: () => tryToKillServer(pod),
   };
 }

@@ -76,19 +76,14 @@ function lockHolders({ blocker, report }: MemberView): string {
 
 /**
  * Reports members whose volume is full, fails or hangs. A secondary with such a volume stays ONLINE but falls
- * behind. It also reports that spec.primary waits for a member whose volume has hung lately.
+ * behind.
  */
-export const storageDegraded: Rule = ({ online, primary, preferredPrimary: target }) => {
-  const message = [
-    describeWriteBlockers(online.filter(({ blocker }) => isDiskBlocker(blocker))),
-    ...online.flatMap(({ name, blocker, disk }) =>
-      disk === 'Stalled' && !blocker ? `${name} ${STALLED}.` : [],
-    ),
-    target?.disk === 'Recovered' &&
-      target.ordinal !== primary?.ordinal &&
-      `${target.name} has left the group because its volume hung, so it becomes the primary only an hour after that. To end the wait, change spec.primary or delete the pod ${target.name}.`,
-  ]
-    .filter(Boolean)
+export const storageDegraded: Rule = ({ online }) => {
+  const message = online
+    .flatMap((view) => {
+      if (isDiskBlocker(view.blocker)) return describeWriteBlockers([view]);
+      return view.disk === 'Stalled' ? `${view.name} ${STALLED}.` : [];
+    })
     .join(' ');
   return message ? { state: 'StorageDegraded', message, transitional: false } : undefined;
 };

@@ -8,6 +8,7 @@ import { hasCurrentPodFields } from '../desired/equivalent-pod-revisions.ts';
 import { agentImageFor, statefulSet } from '../desired/statefulset.ts';
 import type { Facts } from '../facts/facts.ts';
 import { isServing, type MemberView } from '../facts/member-view.ts';
+import { hasIllVolume } from '../features/disk/decide.ts';
 import { freshestOf } from '../features/lag/decide.ts';
 import type { Conclusion, Rule } from './rule-types.ts';
 import { canSwitchTo, switchTo } from './switching-over.ts';
@@ -56,8 +57,7 @@ export const rollingOut: Rule = (facts) => {
   const secondary = outdated.findLast((view) => view.ordinal !== primary?.ordinal);
   // Replace no pod beside a member whose volume hangs or fails, because only one working copy might be left.
   // The rule `storageDegraded` reports the cause.
-  const isIll = ({ disk, blocker }: MemberView) => disk === 'Stalled' || blocker === 'DiskError';
-  if (facts.staying.some((view) => view !== (secondary ?? primary) && isIll(view))) return undefined;
+  if (facts.staying.some((view) => view !== (secondary ?? primary) && hasIllVolume(view))) return undefined;
   if (secondary) return replaceMemberPod(secondary, `is outdated: replacing it (${outdated.length} to go)`);
   // Do not replace the primary while another member has a full or failing volume, because that member could
   // become the next primary. The rule `storageDegraded` reports the cause.

@@ -6,6 +6,7 @@
 import { failingAgents } from '../features/agent/decide-agent-failing-state.ts';
 import { restoring } from '../features/backup/decide-restoring.ts';
 import { holdingWhileRowsDiffer, reportingAcceptedDifferences } from '../features/comparison/decide.ts';
+import { awaitingRecoveredPrimary } from '../features/disk/decide.ts';
 import { following } from '../features/follow/decide.ts';
 import { applyingBacklog, replicaLagging } from '../features/lag/decide.ts';
 import { asleep, awake, fallingAsleep, startingToSleep, waking } from '../features/sleep/decide.ts';
@@ -249,6 +250,8 @@ export const rules: readonly Rule[] = [
   following,
   // Report secondaries that lag too much to serve reads, and what they wait for.
   replicaLagging,
+  // Report that spec.primary waits for a member whose volume has hung lately.
+  awaitingRecoveredPrimary,
   // If no client has connected for spec.sleep.afterIdle, record that the Mysql is going to sleep.
   startingToSleep,
   // No other rule has found anything to do, so report the cluster as healthy.

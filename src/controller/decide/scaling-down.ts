@@ -1,6 +1,7 @@
 /** The rules for the state ScalingDown. */
 
 import type { MemberView } from '../facts/member-view.ts';
+import { hasIllVolume } from '../features/disk/decide.ts';
 import { freshestOf } from '../features/lag/decide.ts';
 import { withPoolerAnnouncement } from '../features/pooler/decide-setup-and-switchover-announcement.ts';
 import { describeMemberProblems, names } from './message-parts.ts';
@@ -16,6 +17,13 @@ export const scalingDown: Rule = (facts) => {
   const { group, size, primary } = facts;
   const surplus = facts.members.filter((view) => view.ordinal >= size);
   if (!group || surplus.length === 0) return undefined;
+  const ill = facts.staying.filter(hasIllVolume);
+  if (ill.length > 0 && surplus.some((view) => view.listed))
+    return {
+      state: 'StorageDegraded',
+      message: `The scale-down waits, because the volume of ${names(ill)} hangs or fails: check the storage and the node.`,
+      transitional: false,
+    };
   const base = { state: 'ScalingDown', transitional: true } as const;
   const successor = freshestOf([facts.preferredPrimary ?? [], facts.staying].flat());
   if (primary && primary.ordinal >= size && successor && canSwitchTo(facts, successor)) {

@@ -53,5 +53,6 @@ export function preferredBootstrapMember(
     status.unloggedWrites?.signs !== undefined ||
     status.unloggedWrites?.differences?.some(({ name }) => name === wanted.name) ||
     status.settings?.unsafe?.some((one) => one.member === wanted.name && harmOf(one) === 'skipped');
-  return isNewer || mayDiffer || refused || isDiskBlocker(wanted.blocker) ? undefined : wanted;
+  const hasVolumeTrouble = isDiskBlocker(wanted.blocker) || wanted.disk !== undefined;
+  return isNewer || mayDiffer || refused || hasVolumeTrouble ? undefined : wanted;
 }

@@ -14,7 +14,9 @@ async function aMember(status = PRIMARY) {
     peers: async () => ['a', 'b'],
     view: async (_host: string) => ONLINE,
     progress: async () => 'same',
-    isPaused: async () => false,
+    mysql: async () => ({ isPaused: false, state: 'Healthy' }),
+    lagSeconds: 0,
+    isKilled: true,
     volume: Promise.withResolvers<number>(),
     kills: 0,
   };
@@ -24,11 +26,15 @@ async function aMember(status = PRIMARY) {
       {
         timeoutSeconds: () => member.timeoutSeconds,
         findPeers: async () => (await member.peers()).map((host) => ({ host, port: 1, isPrimary: false })),
-        viewAfterTestWrite: ({ host }) => member.view(host),
+        askForTestWrite: async ({ host }) => ({
+          states: await member.view(host),
+          lagSeconds: member.lagSeconds,
+        }),
         progress: () => member.progress(),
-        isPaused: () => member.isPaused(),
+        readMysql: () => member.mysql(),
         async killServer() {
           member.kills += 1;
+          return member.isKilled;
         },
       },
       new TestWrites(context.clock, () => member.volume.promise),
@@ -69,9 +75,16 @@ for (const [what, fault, logged] of [
   ['only one other member is left', { peers: async () => ['a'], view: async () => ONLINE.slice(1) }, /two/],
   ['another member is unreachable', { view: async () => ONLINE.with(2, 'UNREACHABLE') }, /not ONLINE/],
   ['the others have lost a member', { view: async () => ONLINE.slice(1) }, /not ONLINE/],
-  ['its server still commits', { progress: async () => `${commits++}` }, /only busy/],
-  ['the Mysql is paused', { isPaused: async () => true }, /paused/],
-  ['it cannot ask whether the Mysql is paused', { isPaused: async () => assert.fail('no API') }, /no API/],
+  ['its server still commits', { progress: async () => `${commits++}` }, /still writes/],
+  ['its server does not answer', { progress: async () => assert.fail('timeout') }, /timeout/],
+  ['all secondaries lag', { lagSeconds: 5 }, /lag/],
+  [
+    'the primary has rows that differ',
+    { mysql: async () => ({ isPaused: false, state: 'TablesDiffer' }) },
+    /rows/,
+  ],
+  ['the Mysql is paused', { mysql: async () => ({ isPaused: true, state: 'Paused' }) }, /paused/],
+  ['it cannot read the Mysql', { mysql: async () => assert.fail('no API') }, /no API/],
 ] as const satisfies readonly [string, Partial<Member>, RegExp][])
   test(`the agent reports a volume that hangs, but kills nothing while ${what}`, async () => {
     const { member, run, disk } = await aMember();
@@ -106,11 +119,24 @@ test('the agent kills nothing if its volume comes back while it asks the other m
   assert.equal(member.kills, 0);
 });
 
-test('the agent kills a server that no longer answers, by the addresses that it has looked up earlier', async () => {
+test("a secondary leaves although the members' rows differ, and another secondary lags", async () => {
+  const { member, run } = await aMember(SECONDARY);
+  Object.assign(member, { lagSeconds: 5, mysql: async () => ({ isPaused: false, state: 'TablesDiffer' }) });
+  await run.ticks(16, SECONDARY);
+  assert.equal(member.kills, 1);
+});
+
+test('a kill that has failed is tried again, and is not reported as done', async () => {
+  const { member, run, disk } = await aMember();
+  member.isKilled = false;
+  await run.ticks(22, PRIMARY);
+  assert.deepEqual([member.kills, disk()], [2, { isStalled: true }]);
+});
+
+test('when DNS lookups hang too, the agent uses the addresses that it has looked up earlier', async () => {
   const { member, run } = await aMember();
   member.peers = () => NEVER;
-  member.progress = async () => assert.fail('timeout');
-  await run.ticks(16, DOWN);
+  await run.ticks(16, PRIMARY);
   assert.equal(member.kills, 1);
 });
 

@@ -3,27 +3,34 @@
  * group, which it could not do by a switchover or a shutdown, because both wait for the volume. Any missing
  * evidence means that nothing is killed (docs/adr/0055).
  */
+import type { State } from '../../../api/reasons.ts';
 import { messageOf } from '../../../util/error-message.ts';
 import { withTimeout } from '../../../util/with-timeout.ts';
 import { Background } from '../background-runner.ts';
 import type { Peer } from '../peer-type.ts';
-import type { Context, Task, Tick } from '../task-types.ts';
+import { type Context, isPrimary, type Task, type Tick } from '../task-types.ts';
 import type { TestWrites } from './test-writes.ts';
+
+/** What another member reports once its agent has completed a test write. */
+export interface Witness {
+  /** The states of all members in its group view. */
+  readonly states: readonly string[];
+  readonly lagSeconds: number;
+}
 
 export interface StalledDiskPort {
   /** Returns spec.replication.diskTimeoutSeconds. */
   timeoutSeconds(): number;
   /** Returns the other members in this member's view, with IP addresses as their hosts. */
   findPeers(signal: AbortSignal): Promise<readonly Peer[]>;
-  /**
-   * Asks a member's agent for a test write. Returns the states of all members in that member's view once the
-   * write has succeeded, and rejects if it does not within seconds.
-   */
-  viewAfterTestWrite(peer: Peer, signal: AbortSignal): Promise<readonly string[]>;
+  /** Asks a member's agent for a test write. Rejects unless that succeeds within seconds. */
+  askForTestWrite(peer: Peer, signal: AbortSignal): Promise<Witness>;
   /** Returns a value that changes whenever the server commits, or syncs its redo log. */
   progress(signal: AbortSignal): Promise<string>;
-  isPaused(signal: AbortSignal): Promise<boolean>;
-  killServer(): Promise<void>;
+  /** Returns the Mysql's spec.paused, and the reason of its condition Ready. */
+  readMysql(signal: AbortSignal): Promise<{ readonly isPaused: boolean; readonly state: string | undefined }>;
+  /** Returns whether the server was killed. */
+  killServer(): Promise<boolean>;
 }
 
 /** A test write that has hung for this long is reported, or sooner if the timeout is shorter. */
@@ -34,6 +41,21 @@ const WATCH_MS = 4_000;
 const QUIET_MS = 3_600_000;
 /** How long the agent waits for its peers' current addresses before it uses the remembered ones. */
 const LOOKUP_MS = 1_000;
+/** The states in which the operator keeps the primary, because it may have rows that no other member has. */
+const KEEPS_PRIMARY: readonly (string | undefined)[] = [
+  'TablesDiffer',
+  'Comparing',
+  'Unsafe',
+] satisfies State[];
+
+/** Returns why the other members could not go on without this one, or undefined if they could. */
+function obstacleAmong(others: readonly Witness[], isThePrimary: boolean): string | undefined {
+  const seesAll = ({ states }: Witness) =>
+    states.length === others.length + 1 && states.every((one) => one === 'ONLINE');
+  if (!others.every(seesAll)) return 'another member is not ONLINE';
+  // A successor would hold all writes until it has caught up, and the volume may be back by then.
+  return isThePrimary && others.every(({ lagSeconds }) => lagSeconds > 0) ? 'all secondaries lag' : undefined;
+}
 
 export function leavingOnStalledDisk(context: Context, port: StalledDiskPort, writes: TestWrites): Task {
   const { clock, log, publish, published } = context;
@@ -60,38 +82,38 @@ export function leavingOnStalledDisk(context: Context, port: StalledDiskPort, wr
   }
 
   /** Returns why this member must stay in its group, or undefined if it may leave. */
-  async function obstacle(signal: AbortSignal): Promise<string | undefined> {
-    // A server that does not answer has made no progress that clients could see.
-    const progress = () => port.progress(signal).catch(() => 'unknown');
+  async function obstacle(isThePrimary: boolean, signal: AbortSignal): Promise<string | undefined> {
     const [before] = await Promise.all([
-      progress(),
+      port.progress(signal),
       withTimeout(findPeers(signal), LOOKUP_MS, undefined, clock).catch(() => undefined),
       clock.sleep(WATCH_MS, signal),
     ]);
     const others = peers;
-    if (others.length < 2) return 'fewer than two other members are in the group';
+    if (hasLeft()) return 'it has left for that reason within the last hour';
+    // A server could not start again on a full volume.
+    if (published('blocker') === 'DiskFull') return 'the volume is full';
+    if (others.length < 2) return 'fewer than two other members with MySQL 8.0 or later are in the group';
+    const { isPaused, state } = await port.readMysql(signal);
     // The Services of a paused Mysql would not follow a failover.
-    if (await port.isPaused(signal)) return 'the Mysql is paused';
-    const [after, ...views] = await Promise.all([
-      progress(),
-      ...others.map((peer) => port.viewAfterTestWrite(peer, signal)),
-    ]);
-    const isWhole = (view: readonly string[]) =>
-      view.length === others.length + 1 && view.every((state) => state === 'ONLINE');
-    if (!views.every(isWhole)) return 'another member is not ONLINE';
-    return after === before ? undefined : 'the server still writes, so the volume is only busy';
+    if (isPaused) return 'the Mysql is paused';
+    if (isThePrimary && KEEPS_PRIMARY.includes(state)) return 'it may have rows that the other members lack';
+    const witnesses = await Promise.all(others.map((peer) => port.askForTestWrite(peer, signal)));
+    const why = obstacleAmong(witnesses, isThePrimary);
+    if (why) return why;
+    return (await port.progress(signal)) === before ? undefined : 'the server still writes to it';
   }
 
-  async function leave(since: number, signal: AbortSignal): Promise<void> {
-    const why = await obstacle(signal).catch(messageOf);
-    if (writes.runningSince !== since) return;
+  async function leave(since: number, isThePrimary: boolean, signal: AbortSignal): Promise<void> {
+    const why = await obstacle(isThePrimary, signal).catch(messageOf);
+    if (signal.aborted || writes.runningSince !== since) return;
     if (why === undefined) {
+      // Record the kill first, because this agent may end at any moment.
       leftAt.set(clock.date());
       log(
         'the volume hangs, and those of the other members work: killing mysqld to leave the group',
         'error',
       );
-      await port.killServer();
+      if (!(await port.killServer().catch(() => false))) leftAt.set(undefined);
     } else if (why !== lastObstacle) log(`the volume hangs, but this member stays: ${why}`, 'warn');
     lastObstacle = why ?? '';
   }
@@ -114,8 +136,7 @@ export function leavingOnStalledDisk(context: Context, port: StalledDiskPort, wr
     const result = attempt.take();
     if (result?.ok === false) throw result.error;
     if (since === undefined || timeoutMs === 0) return attempt.cancel();
-    // A server could not start again on a full volume.
-    if (published('blocker') === 'DiskFull' || hasLeft() || attempt.isRunning) return;
-    if (hungMs >= timeoutMs - WATCH_MS) attempt.start((signal) => leave(since, signal));
+    if (tick.state === 'ONLINE' && hungMs >= timeoutMs - WATCH_MS && !attempt.isRunning)
+      attempt.start((signal) => leave(since, isPrimary(tick), signal));
   };
 }

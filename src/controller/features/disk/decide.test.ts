@@ -21,7 +21,7 @@ function reconcile(cluster: ClusterBuilder, agents: Readonly<Record<number, Reco
   const acts = decision.actions.flatMap((action) => {
     if (action.do === 'delete') return `delete ${action.target.name}`;
     if (action.do === 'setPrimary') return `setPrimary ${action.target.name}`;
-    return action.do === 'join' ? `join ${action.member.name}` : [];
+    return action.do === 'join' || action.do === 'leave' ? `${action.do} ${action.member.name}` : [];
   });
   return { ...decision, acts, status, events: diskEvents(facts).map(({ reason }) => reason) };
 }
@@ -73,6 +73,14 @@ test('a rollout waits beside a member whose volume hangs or fails', () => {
     const { state, acts } = reconcile(outdated(), { 1: ill });
     assert.deepEqual([state, acts], ['StorageDegraded', []]);
   }
+});
+
+test('a scale-down waits while the volume of a member that stays hangs, but not for one that goes', () => {
+  const shrinking = () => three().spec({ size: 1 });
+  const { state, message, acts } = reconcile(shrinking(), { 0: STALLED });
+  assert.deepEqual([state, acts], ['StorageDegraded', []]);
+  assert.match(message, /scale-down waits.*db-0/);
+  assert.deepEqual(reconcile(shrinking(), { 2: STALLED }).acts, ['leave db-2']);
 });
 
 test('a rollout hands the primary role to a member whose volume has not hung lately', () => {

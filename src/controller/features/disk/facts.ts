@@ -22,9 +22,8 @@ export function diskOf(
   const { isStalled, hasLeft } = readValue(report?.agent, 'disk') ?? {};
   if (isStalled) return 'Stalled';
   if (hasLeft) return 'Recovered';
-  if (report && hasPublished(report)) return undefined;
+  // An agent that keeps failing must not keep its member from the group or from the primary role.
+  if (report && (hasPublished(report) || agent?.failure)) return undefined;
   if (before?.disk === 'Recovered') return 'Recovered';
-  // An agent that keeps failing must not keep its member out of the group.
-  const mayStillHang = !report || (agent?.isAway && !agent.failure);
-  return before?.disk === 'Stalled' && mayStillHang ? 'Stalled' : undefined;
+  return before?.disk === 'Stalled' && (!report || agent?.isAway) ? 'Stalled' : undefined;
 }

@@ -6,7 +6,7 @@ export const writeBlockers: readonly Guard[] = [
     name: 'blocked-needs-majority',
     against: 'a primary with a full volume is deleted although the others are no majority',
     file: 'src/controller/decide/member-cannot-commit.ts',
-    find: 'others.length >= 2 && ',
+    find: 'others.length >= 2 &&',
     replace: '',
     killers: ['src/controller/decide/member-cannot-commit.test.ts'],
   },
