@@ -3,8 +3,8 @@ import { runScriptCli } from '../src/tools/script-cli-runner.ts';
 import { GROUPS } from './scripts.ts';
 
 const FOOTER = `Run a script as npm run NAME. Most take -- --help. These commands also install and start what their tests need:
-  .ci/run --core    20 min            Runs what every commit must pass
-  .ci/run           20 to 40 min      Runs the gate: the core, and the tests of what has changed
+  .ci/run --core    25 min            Runs what every commit must pass
+  .ci/run           25 to 40 min      Runs the gate: the core, and the tests of what has changed
   .ci/run --full    many hours        Runs everything; --resume goes on after a stop`;
 
 async function main(): Promise<void> {
