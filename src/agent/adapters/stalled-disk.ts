@@ -1,4 +1,5 @@
 /** Gathers the evidence that only this member's volume hangs, and kills its server on request. */
+
 import { lookup } from 'node:dns/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readValue, type Texts } from '../../mysql/agent-protocol/agent-published-values.ts';
@@ -7,6 +8,7 @@ import { REPLICATION_KEY, replicationSettingsIn } from '../../mysql/agent-protoc
 import { PUBLISHED } from '../../mysql/report/agent-values.ts';
 import type { Sql } from '../../mysql/sql/queryable.ts';
 import { inSession } from '../../mysql/sql/session.ts';
+import { messageOf } from '../../util/error-message.ts';
 import type { StalledDiskPort, Witness } from '../tasks/disk/leave-on-stall.ts';
 import { tryToKillServer } from './kill-server.ts';
 import { peerLogin, readPeers } from './peer-login.ts';
@@ -20,10 +22,11 @@ const POLLS = 20;
 const POLL_MS = 250;
 
 const STATES = 'SELECT MEMBER_STATE AS state FROM performance_schema.replication_group_members';
-/** COUNT_MISC includes the syncs of a file. Its writes prove nothing, because they go to the page cache. */
-const PROGRESS =
-  "SELECT CONCAT_WS(' ', CRC32(@@global.gtid_executed), (SELECT COUNT_MISC" +
-  " FROM performance_schema.file_summary_by_event_name WHERE EVENT_NAME = 'wait/io/file/innodb/innodb_log_file'))";
+/**
+ * Selects what changes with each commit and each sync of the redo log. It uses no table that the agent does
+ * not read all the time, because opening one for the first time reads the data dictionary from the volume.
+ */
+const PROGRESS = "SELECT CRC32(@@global.gtid_executed); SHOW GLOBAL STATUS LIKE 'Innodb_os_log_fsyncs'";
 
 const valuesOf = async (peer: Sql): Promise<Texts> =>
   Object.fromEntries((await peer.rows(PUBLISHED)).map(({ name, value }) => [name, value ?? '']));
@@ -51,11 +54,15 @@ export function stalledDiskPort(pod: PodContext): StalledDiskPort {
     },
     async askForTestWrite(peer, signal) {
       const login = { ...peerLogin(folders, peer), timeout: TIMEOUT_MS, signal };
-      const witness = await inSession(login, (sql) => witnessOn(sql, signal));
-      if (witness) return witness;
-      throw new Error(`the member at ${peer.host}:${peer.port} has not shown that its own volume works`);
+      const witness = await inSession(login, (sql) => witnessOn(sql, signal)).catch(messageOf);
+      if (typeof witness === 'object') return witness;
+      const cause = witness ? ` (${witness})` : '';
+      throw new Error(
+        `the member at ${peer.host}:${peer.port} has not shown that its own volume works${cause}`,
+      );
     },
-    progress: (signal) => server.inSession(signal, async (sql) => `${await sql.value(PROGRESS)}`, TIMEOUT_MS),
+    progress: (signal) =>
+      server.inSession(signal, async (sql) => JSON.stringify(await sql.results(PROGRESS)), TIMEOUT_MS),
     async readMysql(signal) {
       if (!readLine(folders.token, 'token')) throw new Error('the agent has no token to read the Mysql');
       const { spec, status } = await withApi(pod, signal, (api) => api.getMysql());

@@ -81,7 +81,7 @@ describe('a group on volumes that can hang', {
   const hang = (pod: Pod | undefined) => (volumes.get(pod ?? assert.fail()) ?? assert.fail()).hang();
   const pids = () => Promise.all(pods.map((pod) => pod.mysqldPid()));
   const logs = (pod: Pod | undefined, from: number, text: RegExp) =>
-    eventually(`${text}`, 90, async () => text.test(pod?.log.slice(from) ?? ''));
+    eventuallyPasses('the agent logs it', 90, async () => assert.match(pod?.log.slice(from) ?? '', text));
 
   /** Waits for 20 more acknowledged writes. */
   function writesGoOn(): Promise<unknown> {
