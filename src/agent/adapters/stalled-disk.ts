@@ -17,7 +17,10 @@ import { withApi } from './role-label-requests.ts';
 import type { PodContext } from './shared-dependencies.ts';
 
 const TIMEOUT_MS = 2_000;
-/** Another member's agent needs two ticks to notice the request and to publish its test write. */
+/**
+ * How often the agent looks for another member's test write before it gives up. That member's agent needs
+ * about two seconds to notice the request and to publish the result.
+ */
 const POLLS = 20;
 const POLL_MS = 250;
 

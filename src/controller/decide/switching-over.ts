@@ -15,7 +15,8 @@ export const switchingOver: Rule = (facts) => {
   if (!target || !primary || target.ordinal === primary.ordinal) return undefined;
   // Do not promote a member whose volume is full or failing. `storageDegraded` reports the cause.
   if (isDiskBlocker(target.blocker)) return undefined;
-  // Nor promote one whose volume hangs or has hung lately. Its agent would not leave the group again so soon.
+  // Do not promote a member whose volume hangs or has hung within the last hour. Its agent kills the server
+  // at most once an hour, so another hang would stop all writes.
   if (target.disk) return undefined;
   // Do not promote a lagging member, because no client could write until it caught up. `replicaLagging`
   // reports the lag.

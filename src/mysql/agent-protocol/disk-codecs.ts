@@ -5,9 +5,9 @@
 import { type Codec, json } from './agent-value-codecs.ts';
 
 export interface DiskHealth {
-  /** True while the agent's test write hangs. */
+  /** True while the agent's test write to the member's volume hangs. */
   readonly isStalled?: true;
-  /** True for an hour after the agent has killed its server because of that. */
+  /** True for an hour after the agent has killed its server because the volume hung. */
   readonly hasLeft?: true;
 }
 

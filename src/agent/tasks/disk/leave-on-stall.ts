@@ -37,7 +37,7 @@ export interface StalledDiskPort {
 const STALLED_MS = 10_000;
 /** The time before the timeout in which the server must have made no progress. */
 const WATCH_MS = 4_000;
-/** The time after a kill in which no other follows, so that a volume which hangs often causes no loop. */
+/** The minimum time between two kills of mysqld, so that a volume which hangs often causes no loop. */
 const QUIET_MS = 3_600_000;
 /** How long the agent waits for its peers' current addresses before it uses the remembered ones. */
 const LOOKUP_MS = 1_000;
@@ -62,7 +62,10 @@ export function leavingOnStalledDisk(context: Context, port: StalledDiskPort, wr
   const leftAt = context.remembered<number>('left-for-disk');
   const hasLeft = () => clock.date() - (leftAt.get() ?? Number.NEGATIVE_INFINITY) < QUIET_MS;
   const [search, attempt] = [new Background(), new Background()];
-  /** The other members. They are looked up in advance, because DNS shares its threads with hanging writes. */
+  /**
+   * The addresses of the other members. They are resolved in advance, because Node runs DNS lookups and file
+   * access on the same four threads, which a hanging volume can use up.
+   */
   let peers: readonly Peer[] = [];
   let viewOfPeers = '';
   let lastObstacle = '';

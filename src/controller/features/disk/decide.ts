@@ -6,7 +6,10 @@ import type { MemberView } from '../../facts/member-view.ts';
 export const hasIllVolume = ({ disk, blocker }: MemberView): boolean =>
   disk === 'Stalled' || blocker === 'DiskError';
 
-/** Reports that spec.primary waits. The member's agent notifies the reconciler when the hour is over. */
+/**
+ * Reports that the switchover to spec.primary waits, because that member has left the group for a hanging
+ * volume within the last hour. The member's agent notifies the reconciler when the hour is over.
+ */
 export const awaitingRecoveredPrimary: Rule = ({ primary, preferredPrimary: target }) =>
   target?.disk === 'Recovered' && target.ordinal !== primary?.ordinal
     ? {
