@@ -18,6 +18,7 @@ import {
 } from '../../src/backup/job/format-termination-message.ts';
 import { readHttpProxySettings } from '../../src/backup/job/read-http-proxy-settings.ts';
 import { readSettings, settingsHelp, volumeIn } from '../../src/backup/job/settings.ts';
+import { STALL_SECONDS, watchForStall } from '../../src/backup/job/watch-for-stall.ts';
 import { fetchBackup } from '../../src/backup/restore/fetch.ts';
 import { writeFullTextRebuild } from '../../src/backup/restore/prepare-full-text-rebuild.ts';
 import { reportReplay } from '../../src/backup/restore/report.ts';
@@ -117,6 +118,30 @@ async function undo(from: OldRows): Promise<void> {
   end(await runUndo(env, (line) => console.log(JSON.stringify(line)), from));
 }
 
+function writeOutcome(outcome: TerminationMessage): void {
+  const log = process.env.TERMINATION_LOG || '/dev/termination-log';
+  // The kubelet creates the termination log, so the file is missing outside a pod.
+  if (existsSync(log)) writeFileSync(log, formatTerminationMessage(outcome));
+}
+
+/** The long steps of a restore. The other commands may wait for hours, and their Jobs have a deadline. */
+const WATCHED: ReadonlySet<string> = new Set(['fetch', 'report']);
+
+function endIfStalled(name: string, say: (text: string) => void): Disposable | undefined {
+  if (!WATCHED.has(name)) return undefined;
+  const { env, execPath } = process;
+  const seconds = Number(env.STALL_SECONDS) || STALL_SECONDS;
+  return watchForStall(seconds, () => {
+    const message = `the step ${name} made no progress for ${seconds} s, and was ended. Check the volume and the store`;
+    say(message);
+    writeOutcome({ failed: { reason: reasonFor(name, env.ADOPT), message } });
+    // Replace this process, because an exit would wait for the thread that hangs, and the first process of a
+    // container cannot kill itself.
+    process.execve?.(execPath, [execPath, '--eval', 'process.exit(1)'], {});
+    process.exit(1);
+  });
+}
+
 async function main(): Promise<void> {
   const [name = '', ...others] = process.argv.slice(2);
   if (name === '--help') {
@@ -136,9 +161,7 @@ async function main(): Promise<void> {
   const clock = () => new Date();
   const say = (text: string) => console.log(`${clock().toISOString().replace(/\.\d+/, '')} ${text}`);
   const end = (outcome: TerminationMessage | undefined, code: number): never => {
-    const log = env.TERMINATION_LOG || '/dev/termination-log';
-    // The kubelet creates the termination log, so the file is missing outside a pod.
-    if (outcome && existsSync(log)) writeFileSync(log, formatTerminationMessage(outcome));
+    if (outcome) writeOutcome(outcome);
     emptyScratch(env, code, say);
     // Exit explicitly, because open connections would keep the process alive.
     process.exit(code);
@@ -156,6 +179,7 @@ async function main(): Promise<void> {
     process.once(signal, () => ending.abort(new Retryable(`the command ${name} was ended by ${signal}`)));
   }
   try {
+    using _watch = endIfStalled(name, say);
     const outcome = await command(env, { clock, say, signal: ending.signal });
     end(outcome, outcome && 'failed' in outcome ? 1 : 0);
   } catch (error) {

@@ -44,7 +44,7 @@ export const WAITS: Readonly<Record<State, Wait | undefined>> = {
   Asleep: undefined,
   Waking: { bound: 'two minutes, then the state of the cause' },
   Restoring: {
-    bound: '24 hours for each Job',
+    bound: 'none while it makes progress; a step fails after 30 minutes without any',
     names: 'the Job, or the volume claims in the way',
     progress: "percent of the download; of a clone, seed or replay, in the Job's log",
   },

@@ -5,13 +5,16 @@
 import type { RestartItem } from '../api/features-awaiting-restart.ts';
 import { agentContainerOf } from '../api/find-agent-container.ts';
 import { NO_DEFAULT_CLASS, NO_DEFAULT_CLASS_REMEDY } from '../api/missing-storage-class.ts';
-import { conditionOf, type MysqlSpec, scratchClassOf } from '../api/mysql.ts';
+import { conditionOf, type Mysql, type MysqlSpec, scratchClassOf } from '../api/mysql.ts';
 import { verifyName } from '../api/object-names-labels-and-ports.ts';
 import { type MysqlSource, readyConditionOf } from '../api/source.ts';
 import { traitsOf } from '../api/state-traits.ts';
 import { headlineOf } from '../api/summarize-conditions.ts';
 import { timestamp } from '../api/timestamp.ts';
 import { nextRun } from '../backup/status/next-cron-run.ts';
+import { jobDeadlineSeconds } from '../controller/desired/job-deadline.ts';
+import { scratchSize } from '../controller/desired/job-scratch-volume.ts';
+import { bytesOf } from '../controller/desired/volume-size.ts';
 import { wantsSqlLayerKeys } from '../mysql/config/configured-foreign-keys.ts';
 import { foreignKeyRisk } from '../mysql/config/foreign-key-risk.ts';
 import { canChooseForeignKeys } from '../mysql/config/foreign-keys-marker.ts';
@@ -38,10 +41,11 @@ const POLICY = 'mysql-operator-member-agent';
 const ZONE = 'topology.kubernetes.io/zone';
 const MIN_GROUP_SIZE = 3;
 /**
- * How long after its scheduled time a backup verification counts as overdue. It may start an hour late, and
- * run for a day.
+ * Returns how long after its scheduled time a backup verification counts as overdue, in milliseconds. It may
+ * start an hour late, and run until its deadline.
  */
-const VERIFICATION_GRACE_MS = 25 * 3_600_000;
+const verificationGraceMs = (mysql: Mysql): number =>
+  (3_600 + (jobDeadlineSeconds('verify', bytesOf(scratchSize(mysql))) ?? 0)) * 1_000;
 
 const ok = (message: string): Verdict => ({ result: 'ok', message });
 const no = (message: string, remedy: string): Verdict => ({ result: 'no', message, remedy });
@@ -261,10 +265,8 @@ function backup(
   );
 }
 
-function restore(
-  { mysql: { metadata, spec, status }, now }: ProductionFacts,
-  typed: AddKubectlOptions,
-): Verdict {
+function restore({ mysql, now }: ProductionFacts, typed: AddKubectlOptions): Verdict {
+  const { metadata, spec, status } = mysql;
   const { lastVerified: passed, lastFailedVerification: failed, difference } = status?.backup ?? {};
   if (!spec.backup?.verify)
     return no(
@@ -290,7 +292,7 @@ function restore(
     return unknown(`${verified}, but the status does not say with which store and key`, `Run: ${verify}`);
   const next = nextRun(spec.backup.verify, new Date(passed.time));
   if (!next) return unknown(`${verified}, and the schedule has no next run`, 'Correct spec.backup.verify');
-  if (now.getTime() <= next.getTime() + VERIFICATION_GRACE_MS) return ok(verified);
+  if (now.getTime() <= next.getTime() + verificationGraceMs(mysql)) return ok(verified);
   if (!spec.sleep && spec.size > 0)
     return no(
       `${verified}, but not at ${timestamp(next)} or since`,

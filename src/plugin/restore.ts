@@ -4,7 +4,7 @@ import { conditionOf, type Mysql, type MysqlSpec } from '../api/mysql.ts';
 import { LABEL } from '../api/object-names-labels-and-ports.ts';
 import { formatGtidSet, isEmpty, isGtidSet, isSingleGtid, parseGtidSet } from '../mysql/gtid.ts';
 import { CommandError } from './client/kubectl.ts';
-import { JOB_DEADLINE_SECONDS, stateMessageOf, waitFor } from './client/poll-until-done.ts';
+import { JOB_WAIT_SECONDS, stateMessageOf, waitFor } from './client/poll-until-done.ts';
 import { readSource } from './client/read-source.ts';
 import { copyResources } from './copy-resources.ts';
 import { type Invocation, printResult, refuseExtraArguments } from './invocation.ts';
@@ -106,7 +106,7 @@ export async function restore(invocation: Invocation): Promise<number> {
   const uid = await create('-o', 'jsonpath={.metadata.uid}');
   await waitFor({
     read: () => kubectl.json<Mysql>('get', 'mysql', copy),
-    seconds: JOB_DEADLINE_SECONDS,
+    seconds: JOB_WAIT_SECONDS,
     isDone: ({ status: live }) => {
       const why = whyRestoreIsStuck(live);
       if (why !== undefined)

@@ -8,7 +8,7 @@ import { backupName, parsePodName, podName } from '../api/object-names-labels-an
 import type { QueryLog } from '../mysql/config/query-log-limits.ts';
 import { check } from './check-operator.ts';
 import { CommandError, type Kubectl, Missing } from './client/kubectl.ts';
-import { JOB_DEADLINE_SECONDS, stateMessageOf, waitFor } from './client/poll-until-done.ts';
+import { JOB_WAIT_SECONDS, stateMessageOf, waitFor } from './client/poll-until-done.ts';
 import { CLIENT_WRAPPER } from './client/sql-session.ts';
 import { paintFor, table } from './client/terminal-format.ts';
 import { compareMembers, describeComparison } from './compare-member-checksums.ts';
@@ -116,7 +116,7 @@ async function backup({ kubectl, args }: Invocation): Promise<number> {
   const end = await waitFor({
     read: () =>
       Promise.all([kubectl.json<Job>('get', 'job', job), kubectl.json<Mysql>('get', 'mysql', name)]),
-    seconds: JOB_DEADLINE_SECONDS,
+    seconds: JOB_WAIT_SECONDS,
     progress: ([, mysql]) => mysql.status?.pendingJobs?.find((one) => one.name === job)?.message ?? '',
     isDone: ([{ status: live }]) =>
       live?.conditions?.find(({ type, status: is }) => is === 'True' && /^(Complete|Failed)$/.test(type)),

@@ -3,6 +3,7 @@
  * image in a second container of the Job's pod, with the volume's `copy` folder as its data directory. It
  * listens only on a Unix socket, has no binary log, and starts with super_read_only.
  */
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AS_BYTES } from '../mysql/sql/driver.ts';
 import { QUERY_TIMEOUT_MS } from '../mysql/sql/queryable.ts';
@@ -18,10 +19,12 @@ export interface ScriptEnd {
 export class PrivateServer {
   readonly #requests: MysqldContainerClient;
   readonly #socket: string;
+  readonly #mayIdle: string;
 
   constructor(requests: MysqldContainerClient, run: string) {
     this.#requests = requests;
     this.#socket = join(run, 'mysqld.sock');
+    this.#mayIdle = join(run, 'may-idle');
   }
 
   /** Aborted when the Job is aborted, or when the server or its container dies. */
@@ -55,6 +58,15 @@ export class PrivateServer {
   /** Loads the image's time zones, unless the server already has some. The server is read-only afterwards. */
   async loadTimeZones(): Promise<void> {
     await this.#requests.send('zones');
+  }
+
+  /**
+   * Declares whether the caller is waiting for the server's work. If so, a server that makes no progress is
+   * killed (scripts/job/stall.sh). Every other method but `connect` ends that.
+   */
+  expectProgress(isExpected: boolean): void {
+    if (isExpected) rmSync(this.#mayIdle, { force: true });
+    else writeFileSync(this.#mayIdle, '');
   }
 
   async stop(): Promise<void> {

@@ -126,7 +126,9 @@ export class ServerSteps implements SeedSteps {
       excludedSchemas,
       say,
       signal: server.signal,
+      expectProgress: (isExpected) => server.expectProgress(isExpected),
     });
+    server.expectProgress(false);
 
     // Open new sessions, because the copy may have taken longer than any wait_timeout.
     using target = await openSession(connectTarget);

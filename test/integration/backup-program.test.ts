@@ -3,7 +3,7 @@
  * message, handling of signals and progress endpoint.
  */
 import assert from 'node:assert/strict';
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
@@ -63,6 +63,15 @@ test("the backup program reports a finished upload in its termination message, a
   assert.deepEqual(outcomeOf(bench), {
     failed: { reason: 'VerifyFailed', message: 'the command fetch was ended by SIGTERM' },
   });
+});
+
+test("a restore's download that hangs on its volume is ended, and says so", async () => {
+  await using bench = await BackupBench.create();
+  // Reading a pipe that has no writer blocks a thread, as a volume does that no longer answers.
+  execFileSync('mkfifo', [bench.path('job/asked')]);
+  assert.equal((await start(bench, 'fetch', { STALL_SECONDS: '2' }).ended).code, 1);
+  const message = 'the step fetch made no progress for 2 s, and was ended. Check the volume and the store';
+  assert.deepEqual(outcomeOf(bench), { failed: { reason: 'RestoreFailed', message } });
 });
 
 test('SIGTERM ends a backup within seconds, and leaves nothing in the bucket', async () => {

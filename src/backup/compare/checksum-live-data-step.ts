@@ -16,8 +16,13 @@ import { liveChecksums } from './live-checksums.ts';
 
 /** The maximum number of attempts to take the checksums. It is low because each attempt reads all rows. */
 const MAX_ATTEMPTS = 2;
-/** The timeout of the checksum session in milliseconds, which equals the Job's deadline. */
+/**
+ * The timeout of the checksum session in milliseconds. It does not grow with the data, because the member
+ * keeps the old version of each changed row for as long as the snapshot is open.
+ */
 const SESSION_TIMEOUT_MS = 24 * 3_600_000;
+const TOO_LARGE =
+  'the live data cannot be read within 24 hours, and the member must not keep a snapshot for longer';
 
 export async function checksumLiveData(job: BackupJobContext): Promise<undefined> {
   const checksums = await withRetry((attempt) => checksumsOfDonor(job, attempt), job).finally(killsSettled);
@@ -30,11 +35,12 @@ export async function checksumLiveData(job: BackupJobContext): Promise<undefined
  */
 export async function withRetry(
   take: (attempt: number) => Promise<Checksums>,
-  { say, signal }: Pick<BackupJobContext, 'say' | 'signal'>,
+  { clock, say, signal }: Pick<BackupJobContext, 'clock' | 'say' | 'signal'>,
 ): Promise<Checksums | NotCompared> {
   let doubtful: Checksums | undefined;
   let why = '';
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
+    const began = clock().getTime();
     try {
       const checksums = await take(attempt);
       say(`took checksums of ${countWithNoun(checksums.tables.length, 'table')} at ${checksums.executed}`);
@@ -43,8 +49,10 @@ export async function withRetry(
       doubtful = checksums;
     } catch (error) {
       signal.throwIfAborted();
-      why = `the live data could not be read: ${messageOf(error)}`;
+      const hasTimedOut = clock().getTime() - began >= SESSION_TIMEOUT_MS;
+      why = hasTimedOut ? TOO_LARGE : `the live data could not be read: ${messageOf(error)}`;
       say(why);
+      if (hasTimedOut) break;
     }
   }
   return doubtful ?? { why };

@@ -67,7 +67,7 @@ test("a test restore's result with thousands of differing tables fits into one c
 });
 
 test("a test restore reads the live database's table checksums a second time, but not a third, when DDL or an error disturbs the reading", async () => {
-  const job = { say: () => undefined, signal: new AbortController().signal };
+  const job = { clock: () => new Date(0), say: () => undefined, signal: new AbortController().signal };
   const good = live([]);
   const doubtful = live([], true);
   const lost = new Error('connection lost');
@@ -83,4 +83,16 @@ test("a test restore reads the live database's table checksums a second time, bu
   assert.deepEqual(await after(lost, lost, good), {
     why: 'the live data could not be read: connection lost',
   });
+});
+
+test('a test restore does not read the live data again after a whole day was too short for them', async () => {
+  let days = 0;
+  const clock = () => new Date(days * 86_400_000);
+  const read = (): Promise<never> => {
+    days += 1;
+    return Promise.reject(new Error('db-1: no answer in time'));
+  };
+  const result = await withRetry(read, { clock, say: () => undefined, signal: new AbortController().signal });
+  assert.match('why' in result ? result.why : '', /cannot be read within 24 hours/);
+  assert.equal(days, 1);
 });

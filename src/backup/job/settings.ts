@@ -160,6 +160,7 @@ export const settingsHelp = (): string =>
     ],
     ['PRIMARY', 'undo: host:port of the Service that wakes the Mysql if none of DONORS answers'],
     ['PROGRESS_PORT', `fetch: port on which GET / reports progress (${PROGRESS_PORT})`],
+    ['STALL_SECONDS', 'fetch, report: the time without I/O or CPU use after which the command fails (1800)'],
     ['VOLUME', 'the volume that the containers share (/var/lib/mysql)'],
     ['MYSQL_EMPTY_SCRATCH', '"always" or "on-failure": remove the copy from VOLUME at the end (never)'],
     ['RUN', 'compare: the folder shared with the container of the private server (/var/run/mysqld)'],

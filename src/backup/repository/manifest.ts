@@ -17,8 +17,8 @@ import {
   parserOf,
 } from './validate-json-document.ts';
 
-/** The longest time that a backup can take, in milliseconds, which is its Job's deadline. */
-export const MAX_BACKUP_DURATION_MS = 24 * 3_600_000;
+/** The longest time that a backup can take, in milliseconds, which bounds its Job's deadline. */
+export const MAX_BACKUP_DURATION_MS = 14 * 24 * 3_600_000;
 
 export interface StoredChunk {
   /** The name of the object in the backup's folder. */

@@ -7,7 +7,7 @@ import { contains, type GtidSet, parseGtidSet, union } from '../../mysql/gtid.ts
 import type { BackupJobContext } from '../job/context-and-shared-paths.ts';
 import { type BackupRun, Catalogue } from '../repository/backup-catalogue.ts';
 import type { Segment } from '../repository/index-of-one-segment.ts';
-import { MAX_BACKUP_DURATION_MS, type Manifest } from '../repository/manifest.ts';
+import type { Manifest } from '../repository/manifest.ts';
 import { ArchiveReader } from './binlog-archive-reader.ts';
 import { type Cutoff, EVERYTHING, isGtidInSet, type Selection } from './cutoff.ts';
 import {
@@ -47,6 +47,11 @@ export interface RestorePlan {
 
 /** How far a target time may be in the future, in microseconds, because the user's clock may be ahead. */
 const CLOCK_TOLERANCE_MICROS = 60_000_000;
+/**
+ * How far back a restore looks for a backup that started earlier than another one and ended later, in
+ * milliseconds. If it misses one, it only replays more of the log.
+ */
+const MAX_OVERLAP_MS = 24 * 3_600_000;
 
 /** The backups and the binlog archive from which a plan is chosen. */
 interface Bucket {
@@ -249,9 +254,7 @@ export async function newestBefore<
   let best: M | undefined;
   for (const run of runs.toReversed()) {
     if (run.started.getTime() > until) continue;
-    // A backup that started earlier may have finished later, but no backup runs longer than its Job's
-    // deadline.
-    if (best && run.started.getTime() + MAX_BACKUP_DURATION_MS < Date.parse(best.time)) break;
+    if (best && run.started.getTime() + MAX_OVERLAP_MS < Date.parse(best.time)) break;
     const manifest = await read(run);
     const time = Date.parse(manifest.time);
     const isEarly =

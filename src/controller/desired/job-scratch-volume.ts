@@ -3,7 +3,7 @@ import type { Volume } from 'kubernetes-types/core/v1.d.ts';
 import { type Mysql, scratchClassOf } from '../../api/mysql.ts';
 import { NOT_BACKED_UP } from '../../api/velero-labels.ts';
 import { withCommonMetadata } from './owner-references.ts';
-import { withinSpec } from './volume-size.ts';
+import { bytesOf, withinSpec } from './volume-size.ts';
 
 /** Returns the size that holds one copy of the data, as a backup or a verification needs it. */
 export const scratchSize = (mysql: Mysql, backup = mysql.spec.backup): string =>
@@ -25,3 +25,7 @@ export function scratchVolume(mysql: Mysql, size: string): Volume {
     },
   };
 }
+
+/** Returns the size of a scratch volume in bytes, or 0 for any other volume. */
+export const scratchBytesOf = ({ ephemeral }: Volume): number =>
+  bytesOf(ephemeral?.volumeClaimTemplate?.spec.resources?.requests?.storage);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aCluster } from '../../../test/support/cluster.ts';
 import { selectorLabels } from '../../api/object-names-labels-and-ports.ts';
-import { backupJob } from '../features/backup/desired-cronjobs.ts';
+import { backupJob, verifyJob } from '../features/backup/desired-cronjobs.ts';
 import { restoreJob } from '../features/backup/desired-restore.ts';
 
 test("a backup's pod prefers nodes without a MySQL member, but its anti-affinity does not require one", () => {
@@ -59,4 +59,22 @@ test("when podTemplate sets TMPDIR, the mysqld of a Job keeps its temporary file
   };
   assert.equal(folderWith('TMPDIR'), '/var/lib/mysql/job');
   assert.equal(folderWith('OTHER'), undefined);
+});
+
+test('a restore and a seed have no deadline, and that of a backup or verification grows with its volume', () => {
+  const backup = { store: { bucket: 'backups' } };
+  const daysWith = (size: string): readonly number[] => {
+    const { mysql } = aCluster({ backup, storage: { size } }).observed();
+    return [backupJob, verifyJob].map(
+      (build) =>
+        (build(mysql, backup, 'operator:1').spec?.jobTemplate.spec?.activeDeadlineSeconds ?? 0) / 86_400,
+    );
+  };
+  assert.deepEqual(daysWith('10Gi'), [1, 1]);
+  assert.deepEqual(daysWith('3Ti'), [3, 13]);
+  assert.equal(daysWith('64Ti')[0], 14);
+  for (const spec of [{ restore: {} }, { follow: { host: 'old', credentialsSecret: 'old' } }]) {
+    const job = restoreJob(aCluster(spec).observed().mysql, {}, 'operator:1');
+    assert.equal(job.spec?.activeDeadlineSeconds, undefined);
+  }
 });

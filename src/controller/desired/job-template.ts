@@ -23,8 +23,10 @@ import { jobComponentsEnv } from '../features/components/desired.ts';
 import type { VolumesAndMounts } from '../features/follow/desired.ts';
 import { digest } from './detect-object-drift.ts';
 import { jobAffinity, jobAnnotations, jobLabels } from './job-affinity-and-metadata.ts';
+import { jobDeadlineSeconds } from './job-deadline.ts';
 import { timeZoneParts } from './job-mysqld-time-zone.ts';
 import { jobResources } from './job-resources.ts';
+import { scratchBytesOf } from './job-scratch-volume.ts';
 import { withCleanup } from './job-scratch-volume-cleanup.ts';
 import { JOB_SERVER_CONTAINER, type JobKind, type Step } from './job-step-types.ts';
 import type { PodDefaults } from './operator-settings-types.ts';
@@ -48,12 +50,6 @@ export interface JobInput {
   /** Additional volumes, which every step mounts. */
   readonly mounted?: VolumesAndMounts;
 }
-
-/**
- * The deadline of a Job. It keeps a hung run from blocking the next one forever, but leaves time to copy
- * terabytes.
- */
-const DEADLINE_SECONDS = 24 * 3_600;
 
 const SERVER = { name: JOB_SERVER_CONTAINER, of: 'member', run: 'serve.sh' } as const;
 
@@ -87,15 +83,16 @@ export function jobTemplate(input: JobInput, retries: number): JobTemplateSpec &
     kind !== 'history' && needsPasswd(mysql.spec, defaults)
       ? [container({ ...PASSWD, of: 'member' }, input), ...own.map(withPasswd)]
       : own;
+  const deadline = jobDeadlineSeconds(kind, scratchBytesOf(data));
   return {
     metadata: withCommonMetadata(mysql, { labels }),
     spec: {
       backoffLimit: retries,
-      // An eviction does not count against backoffLimit. The deadline still bounds the Job.
+      // An eviction does not count against backoffLimit.
       podFailurePolicy: {
         rules: [{ action: 'Ignore', onPodConditions: [{ type: 'DisruptionTarget', status: 'True' }] }],
       },
-      activeDeadlineSeconds: DEADLINE_SECONDS,
+      ...(deadline && { activeDeadlineSeconds: deadline }),
       template: {
         metadata: {
           labels: { ...jobLabels(mysql, kind), ...labels },

@@ -33,6 +33,7 @@ const KEEPALIVE_IDLE_MS = 30_000;
 export class CopySession implements Queryable {
   readonly #session: Session;
   readonly #side: Side;
+  #timedQueries = 0;
 
   constructor(session: Session, side: Side) {
     this.#session = session;
@@ -40,8 +41,18 @@ export class CopySession implements Queryable {
     if (side === 'source') session.driver.socket.setKeepAlive(true, KEEPALIVE_IDLE_MS);
   }
 
+  /** True while a call of `query` waits for the server. */
+  get isInQuery(): boolean {
+    return this.#timedQueries > 0;
+  }
+
   async query(sql: string, timeout = QUERY_TIMEOUT_MS): Promise<Rows> {
-    return (await this.#send({ sql }, timeout)).tables[0] ?? [];
+    this.#timedQueries += 1;
+    try {
+      return (await this.#send({ sql }, timeout)).tables[0] ?? [];
+    } finally {
+      this.#timedQueries -= 1;
+    }
   }
 
   async queryBytes(sql: string): Promise<readonly (readonly (Bytes | null)[])[]> {

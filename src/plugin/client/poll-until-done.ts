@@ -6,8 +6,8 @@ import { CommandError, Forbidden, Missing } from './kubectl.ts';
 /** The pause between two polls. */
 const POLL_INTERVAL_MS = 1_000;
 
-/** How long to wait for a backup or a restore. It equals the deadline of the Job. */
-export const JOB_DEADLINE_SECONDS = 24 * 3_600;
+/** How long to wait for a Job. There is no limit, because the Job fails by itself if it hangs. */
+export const JOB_WAIT_SECONDS = Number.POSITIVE_INFINITY;
 
 interface Wait<Live, Done> {
   readonly read: () => Promise<Live>;

@@ -6,7 +6,7 @@ import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import type { UndoAnswer } from '../../api/undo.ts';
 import { JOB_SERVER_CONTAINER } from '../../controller/desired/job-step-types.ts';
 import { CommandError, Forbidden, type Kubectl, Missing } from '../client/kubectl.ts';
-import { JOB_DEADLINE_SECONDS, waitFor } from '../client/poll-until-done.ts';
+import { JOB_WAIT_SECONDS, waitFor } from '../client/poll-until-done.ts';
 import { printable } from '../client/printable.ts';
 import { withProgress } from '../client/progress.ts';
 import { hasStarted, podFailureOf, stateOf } from '../job/wait-for-pod.ts';
@@ -71,7 +71,7 @@ export class UndoPod {
         waitFor({
           read: () => this.read(),
           isDone: (log) => (hasEnded(log) || isDone(log) ? log : undefined),
-          seconds: JOB_DEADLINE_SECONDS,
+          seconds: JOB_WAIT_SECONDS,
           signal,
         }),
     );

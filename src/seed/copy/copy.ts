@@ -88,6 +88,7 @@ async function copyWith(sessions: CopyConnections, request: CopyRequest): Promis
   const objects = await readStoredObjects(source, excluded);
   const readers = pairs.map((pair) => pair.source);
   const snapshot = await startSnapshot({ locker: source, readers, systemSchemas: excluded, sleep, say });
+  await sessions.keepIdleSessions();
   assertSameNames(definitions, snapshot.tables);
   if (JSON.stringify(await readStoredObjects(source, excluded)) !== JSON.stringify(objects))
     throw changedDuringCopy('views, routines, triggers or events were');

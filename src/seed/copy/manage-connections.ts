@@ -22,11 +22,19 @@ export interface Servers {
   readonly signal?: AbortSignal | undefined;
   /** The time after which an unresponsive source counts as lost, in milliseconds. */
   readonly silence?: number | undefined;
+  /**
+   * Is told each second whether the target should be working. It need not while the source runs a query with
+   * a timeout of its own, such as the count of a large table.
+   */
+  readonly expectProgress?: ((isExpected: boolean) => void) | undefined;
 }
 
 /** The default time after which an unresponsive source counts as lost, in milliseconds. */
 const SOURCE_TIMEOUT_MS = 60_000;
 const PINGS_PER_TIMEOUT = 10;
+const EXPECT_PROGRESS_EVERY_MS = 1_000;
+/** The largest wait_timeout that MySQL accepts, which is a year. */
+const MAX_IDLE_SECONDS = 31_536_000;
 /** The error numbers for exceeding max_connections, max_user_connections and the account's own limit. */
 const NO_MORE_CONNECTIONS = [1040, 1203, 1226];
 
@@ -59,15 +67,34 @@ export class CopyConnections {
     return { ...own, pairs };
   }
 
+  /**
+   * Keeps both servers from closing idle sessions. The session for DDL waits during the whole copy of the
+   * rows, and the others while the last large table is copied, which can take days.
+   */
+  async keepIdleSessions(): Promise<void> {
+    for (const session of [...this.#workingOnSource, ...this.#open.target])
+      await session.query(`SET wait_timeout = ${MAX_IDLE_SECONDS}`);
+  }
+
+  /** The sessions on the source, without the first one, which only checks that the source responds. */
+  get #workingOnSource(): readonly CopySession[] {
+    return this.#open.source.slice(1);
+  }
+
   /** Waits for `work`, but rejects as soon as the source is lost or the copy is aborted. */
   async guard<T>(work: Promise<T>): Promise<T> {
-    const { signal } = this.#servers;
+    const { signal, expectProgress } = this.#servers;
+    const timer = setInterval(
+      () => expectProgress?.(!this.#workingOnSource.some(({ isInQuery }) => isInQuery)),
+      EXPECT_PROGRESS_EVERY_MS,
+    );
     const abort = (): void => this.#failed.reject(signal?.reason);
     if (signal?.aborted) abort();
     signal?.addEventListener('abort', abort);
-    return Promise.race([work, this.#failed.promise]).finally(() =>
-      signal?.removeEventListener('abort', abort),
-    );
+    return Promise.race([work, this.#failed.promise]).finally(() => {
+      clearInterval(timer);
+      signal?.removeEventListener('abort', abort);
+    });
   }
 
   /** Closes all sessions on the source, which ends the snapshot. */

@@ -236,6 +236,25 @@ describe('the copy of a seed', { skip: noMysqld }, () => {
     });
   });
 
+  test("a migration's initial copy lets its sessions idle for days, and expects no work of the target while the source runs a long query", async () => {
+    await onSource('CREATE TABLE t (id INT PRIMARY KEY)', 'INSERT INTO t VALUES (1)');
+    let isExpected: boolean | undefined;
+    await copy(source, target, {
+      expectProgress(value) {
+        isExpected = value;
+      },
+      async prove(servers, ...range) {
+        for (const session of [servers.source, servers.target])
+          assert.deepEqual(await session.query('SELECT @@wait_timeout', 10_000), [['31536000']]);
+        await eventuallyPasses('the target should work', 30, async () => assert.equal(isExpected, true));
+        await servers.source.query('DO SLEEP(2.5)', 60_000);
+        assert.equal(isExpected, false);
+        return verifyRange(servers, ...range);
+      },
+    });
+    assert.notEqual(isExpected, undefined);
+  });
+
   test("a migration's initial copy detects a difference from the source in the last digit of a DOUBLE", async () => {
     await onSource('CREATE TABLE t (d DOUBLE)', 'INSERT INTO t VALUES (-1.2345678901234567e-100)');
     const copying = copy(source, target, {

@@ -92,11 +92,23 @@ describe('a seed by SQL', { skip: noFollower }, () => {
     const ended = seed(pod, source.port, MOVER).then(assert.fail, (error: Error) => error.message);
     await eventually('the copy has begun', 120, async () => /creating \d+ table/.test(pod.log));
     await kill();
+    await writer.query('ROLLBACK');
     return await ended;
   }
 
   test("a follower's seed Job reports that its mysqld was killed during the copy", async () => {
     assert.match(await killedInTheCopy(() => pod.signal('SIGKILL')), /^mysqld failed on copy/);
+  });
+
+  test("a follower's seed Job ends a mysqld that hangs during the copy, and says so", async () => {
+    pod.variables = { STALL_SECONDS: '8' };
+    const message = await killedInTheCopy(async () => {
+      await eventually('the snapshot waits', 60, async () => /lock/.test(pod.log));
+      await pod.signal('SIGSTOP');
+    }).finally(() => {
+      pod.variables = {};
+    });
+    assert.match(message, /^mysqld failed on copy: it made no progress for 8 s/);
   });
 
   test("a follower's seed Job stops its mysqld when the copying program is killed", async () => {

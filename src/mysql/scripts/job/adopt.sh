@@ -38,7 +38,7 @@ if [ "$ADOPT" = finish ]; then
     start_private "$COPY"
     # A prepared XA transaction keeps its locks for ever here. With a timeout, the rebuild skips its tables.
     own 'XA RECOVER CONVERT XID'; [ -z "$answer" ] || own 'SET GLOBAL lock_wait_timeout = 3'
-    sql -n <"$JOB/fts.sql" || give_up 'a full-text rebuild has failed'
+    sql -n <"$JOB/fts.sql" || { [ ! -e "$STALLED" ] || broken; give_up 'a full-text rebuild has failed'; }
     stop_private
   fi
   place

@@ -91,6 +91,7 @@ copy() {
   local client follower done=''
   rm -rf "$COPY"
   [ -d "$RECIPIENT" ] || make_data "$RECIPIENT" >"$LOG" 2>&1 || broken
+  rm -f "$MAY_IDLE"
   is_running || start_private "$RECIPIENT"
   sql 2>"$RUN/said" < <(
     lines "SET SESSION sql_mode = '';" "SET GLOBAL clone_valid_donor_list = $(quoted "$host:$port");" "$settings" "$clone_tls" \
@@ -162,6 +163,7 @@ while :; do
       if ! fits; then trouble=$crowded; elif copy; then break 2; fi
     fi
     say "no copy from $donor: $trouble"
+    : >"$MAY_IDLE"
     final "$status" || hopeless=''
     ! is_unverified || patience=$((patience > ROTATION ? patience : ROTATION))
     [[ $trouble != *' 3634 '* ]] || patience=$BUSY

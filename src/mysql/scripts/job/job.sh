@@ -13,6 +13,7 @@ LOG=$RUN/mysqld.log
 UNFINISHED='#clone/#status_fix'
 . "$SCRIPTS/replay.sh"
 . "$SCRIPTS/checks.sh"
+. "$SCRIPTS/stall.sh"
 # The variables that affect the result of a statement, but that the binary log does not record
 # (src/mysql/config/read-binlog-replay-settings.ts).
 REPLAY_VARIABLES=(automatic_sp_privileges block_encryption_mode default_storage_engine default_week_format div_precision_increment
@@ -107,6 +108,7 @@ start_private() {
   { upgrade_key_statements; component_statements ''; } >"$RUN/start.sql"
   : >"$LOG"
   start_server >>"$LOG" 2>&1 || broken
+  watch_server &
   until [ -S "$SOCKET" ] && sql -e 'DO 0' 2>/dev/null; do
     is_running || { finish_clone; return; }
     pause 0.2
@@ -132,7 +134,7 @@ own() {
 refused() {
   local said=$'\n'$1
   # Error 2013 (lost connection) means that the server has exited, as InnoDB does on corrupt data.
-  [[ $said != *'ERROR 2013 '* ]] || broken
+  [[ $said != *'ERROR 2013 '* && ! -e $STALLED ]] || broken
   if [[ $said = *$'\nERROR '* ]]; then said="ERROR ${said##*$'\nERROR '}"; else said=${said##*$'\n'}; fi
   give_up "the server on ${DATA##*/} says: $said"
 }
@@ -162,5 +164,6 @@ broken() {
   error=${error%%' on query. Default database: '*}
   [[ $error != *"Duplicate entry '"*"' for key "* ]] || error="${error%%"Duplicate entry '"*}Duplicate entry for key ${error##*"' for key "}"
   [ "$(memory_kills)" = 0 ] || error='it needed more memory than the limit, spec.resources.limits.memory'
+  [ ! -e "$STALLED" ] || error="it made no progress for $STALL_SECONDS s, and was killed. Check the volume, and any server that is being copied"
   give_up "${1:-mysqld failed on ${DATA##*/}}: ${error:-${words:-it was killed}}$cause"
 }

@@ -63,7 +63,9 @@ while :; do
     words=()
     while IFS= read -r -d '' word; do words+=("$word"); done <"$DESK/request"
     rm "$DESK/request" # The request may hold a password.
+    rm -f "$MAY_IDLE"
     serve "${words[@]}" >"$DESK/answer.new"
+    : >"$MAY_IDLE" # Between requests, only the program knows whether the server has work.
     mv "$DESK/answer.new" "$DESK/answer"
   fi
   [ -z "$mysqld_pid" ] || is_running || broken
