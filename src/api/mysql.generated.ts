@@ -873,6 +873,10 @@ continuous?: boolean
  */
 schedule?: string
 /**
+ * Limits how fast a backup copies the data from a member, in MiB a second, to spare that member's volume. Default: no limit.
+ */
+cloneMiBPerSecond?: number
+/**
  * Bounds restore time: takes a backup when the binary log since the last one is larger than the data, or when both near spec.storage.size.
  */
 onLogGrowth?: {

@@ -289,6 +289,17 @@ describe('memory.sh', () => {
     assert.equal((await sizes(2_048, {}, 'MYSQLD_VERSION=8.0.27'))[0], '512M');
   });
 
+  test("a Job's mysqld gets half of its memory limit as a buffer pool, in whole chunks and at most MYSQL_POOL_MIB", async () => {
+    const pool = async (mib: number, first = ':') => {
+      const lines = await printed(`${first}; private_memory_options`, 'memory.max', `${mib * 2 ** 20}`);
+      return lines.match(/(?<=pool_(size|instances) = )\w+/g)?.join(' / ');
+    };
+    assert.deepEqual(
+      [await pool(384), await pool(2_600), await pool(65_536), await pool(65_536, 'MYSQL_POOL_MIB=4096')],
+      ['64M / 1', '1152M / 1', '31744M / 8', '4096M / 1'],
+    );
+  });
+
   const standalonePool = async (mib: number, config: Config = {}, first = ': >"$CONFIG/standalone"') => {
     const command = `${first}; memory_options >/dev/null; standalone_option || :`;
     const options = await printed(command, 'memory.max', `${mib * 2 ** 20}`, config);

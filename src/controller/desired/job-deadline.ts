@@ -15,9 +15,17 @@ const REPLAY_BYTES_PER_DAY = 250 * 2 ** 30;
  * Returns the deadline in seconds, which are whole days. A restore has none, because it blocks no other Job
  * and each new one would meet the same deadline. Its steps end themselves if they hang.
  */
-export function jobDeadlineSeconds(kind: JobKind, volumeBytes: number): number | undefined {
+export function jobDeadlineSeconds(
+  kind: JobKind,
+  volumeBytes: number,
+  cloneMibPerSecond = Number.POSITIVE_INFINITY,
+): number | undefined {
   if (kind === 'restore') return undefined;
-  const days = volumeBytes / (kind === 'backup' ? BACKUP_BYTES_PER_DAY : REPLAY_BYTES_PER_DAY);
+  const throttledDays = volumeBytes / (cloneMibPerSecond * 2 ** 20) / DAY_SECONDS;
+  const days =
+    kind === 'backup'
+      ? volumeBytes / BACKUP_BYTES_PER_DAY + throttledDays
+      : volumeBytes / REPLAY_BYTES_PER_DAY;
   const seconds = Math.max(1, Math.ceil(days)) * DAY_SECONDS;
   return kind === 'backup' ? Math.min(seconds, MAX_BACKUP_DURATION_MS / 1_000) : seconds;
 }

@@ -78,3 +78,28 @@ test('a restore and a seed have no deadline, and that of a backup or verificatio
     assert.equal(job.spec?.activeDeadlineSeconds, undefined);
   }
 });
+
+test("a backup's deadline leaves time for a clone whose speed is limited", () => {
+  const backup = { store: { bucket: 'backups' }, cloneMiBPerSecond: 10 };
+  const { mysql } = aCluster({ backup, storage: { size: '2Ti' } }).observed();
+  assert.equal(
+    backupJob(mysql, backup, 'operator:1').spec?.jobTemplate.spec?.activeDeadlineSeconds,
+    5 * 86_400,
+  );
+});
+
+test('the mysqld of a backup or verification requests the memory for the buffer pool that it gets', () => {
+  const backup = { store: { bucket: 'backups' } };
+  const sizesWith = (memory: string, size: string): readonly string[] => {
+    const { mysql } = aCluster({ backup, resources: { limits: { memory } }, storage: { size } }).observed();
+    return [backupJob, verifyJob].map((build) => {
+      const steps = build(mysql, backup, 'operator:1').spec?.jobTemplate.spec?.template.spec?.initContainers;
+      const { env, resources } = steps?.find(({ name }) => /clone|adopt/.test(name)) ?? {};
+      return `${env?.find(({ name }) => name === 'MYSQL_POOL_MIB')?.value} in ${resources?.requests?.memory}`;
+    });
+  };
+  assert.deepEqual(sizesWith('400Mi', '10Gi'), ['72 in 321Mi', '72 in 400Mi']);
+  assert.deepEqual(sizesWith('2Gi', '10Gi'), ['128 in 384Mi', '896 in 1348Mi']);
+  assert.deepEqual(sizesWith('64Gi', '10Gi'), ['4096 in 4848Mi', '10240 in 11860Mi']);
+  assert.deepEqual(sizesWith('64Gi', '2Ti'), ['4096 in 4848Mi', '32640 in 37060Mi']);
+});

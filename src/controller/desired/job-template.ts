@@ -25,7 +25,7 @@ import { digest } from './detect-object-drift.ts';
 import { jobAffinity, jobAnnotations, jobLabels } from './job-affinity-and-metadata.ts';
 import { jobDeadlineSeconds } from './job-deadline.ts';
 import { timeZoneParts } from './job-mysqld-time-zone.ts';
-import { jobResources } from './job-resources.ts';
+import { jobResources, poolEnv } from './job-resources.ts';
 import { scratchBytesOf } from './job-scratch-volume.ts';
 import { withCleanup } from './job-scratch-volume-cleanup.ts';
 import { JOB_SERVER_CONTAINER, type JobKind, type Step } from './job-step-types.ts';
@@ -83,7 +83,7 @@ export function jobTemplate(input: JobInput, retries: number): JobTemplateSpec &
     kind !== 'history' && needsPasswd(mysql.spec, defaults)
       ? [container({ ...PASSWD, of: 'member' }, input), ...own.map(withPasswd)]
       : own;
-  const deadline = jobDeadlineSeconds(kind, scratchBytesOf(data));
+  const deadline = jobDeadlineSeconds(kind, scratchBytesOf(data), mysql.spec.backup?.cloneMiBPerSecond);
   return {
     metadata: withCommonMetadata(mysql, { labels }),
     spec: {
@@ -132,18 +132,20 @@ const secretVolume = (name: string, secret: string | undefined): Volume[] =>
 
 function container(
   step: Step,
-  { mysql, kind, image, store, encryptionSecret, mounted }: JobInput,
+  { mysql, kind, image, data, store, encryptionSecret, mounted }: JobInput,
 ): Container {
   const isOperator = step.of === 'operator';
-  const resources = jobResources(mysql.spec, kind, step);
+  const work = { kind, scratchBytes: scratchBytesOf(data) };
+  const resources = jobResources(mysql.spec, work, step);
+  const env = isOperator
+    ? operatorEnv(mysql, store, step)
+    : [...memberEnv(mysql), ...poolEnv(mysql.spec, work)];
   return {
     name: step.name,
     image: isOperator ? image : mysql.spec.image,
     imagePullPolicy: 'IfNotPresent',
     command: commandOf(step),
-    env: [
-      ...byName([...(isOperator ? operatorEnv(mysql, store, step) : memberEnv(mysql)), ...(step.env ?? [])]),
-    ],
+    env: [...byName([...env, ...(step.env ?? [])])],
     ...(resources ? { resources } : {}),
     securityContext: restricted,
     volumeMounts: [

@@ -7,9 +7,12 @@ import { existsSync } from 'node:fs';
 import { cp, mkdir, readdir, readFile, rename, rm, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import { lengthOf } from '../../../src/backup/repository/list-files-to-back-up.ts';
+import { backupJob } from '../../../src/controller/features/backup/desired-cronjobs.ts';
 import { withoutMarkers } from '../../../src/mysql/group/timeline-marker-gtids.ts';
 import { count } from '../../../src/mysql/gtid.ts';
 import { eventually } from '../../support/eventually.ts';
+import { aMysql } from '../../support/settings.ts';
 import { Cgroup, noCgroup } from '../support/cgroup.ts';
 import { clientsOf } from '../support/clients.ts';
 import { caughtUp, contentOf, executedOn } from '../support/content.ts';
@@ -17,6 +20,7 @@ import { writable } from '../support/defaults.ts';
 import { ACCESS, answers, Machine, membersOf, OTHER_ACCESS, stateOf } from '../support/group.ts';
 import { heldLink } from '../support/held-link.ts';
 import { INSTALLED, noMysqld, uncached, without } from '../support/installation.ts';
+import { runJob } from '../support/job.ts';
 import { operatorOf } from '../support/operator.ts';
 import { freePorts, type Pod } from '../support/pod.ts';
 
@@ -191,6 +195,20 @@ describe('clone.sh', { skip }, () => {
       /no copy from \S+: ERROR 2003 .*\n.*copying the data of \S+\n(?:.* copied \d.*\n)*.*starting a server on the copy/,
     );
     await machine.remove([job, other]);
+  });
+
+  test("a backup's clone is no faster than spec.backup.cloneMiBPerSecond allows", async () => {
+    const backup = { store: { bucket: 'backups' }, cloneMiBPerSecond: 8 };
+    const { spec } = backupJob(aMysql({ backup }), backup, 'operator');
+    const containers =
+      spec?.jobTemplate.spec?.template.spec?.initContainers?.filter(({ name }) => name === 'clone') ?? [];
+    const job = await jobFor(machine, server);
+    await runJob(job, { template: { spec: { containers } } }, {}, { MYSQL_EMPTY_SCRATCH: '' });
+    const { STARTED = '', TIME = '' } = await factsOf(job);
+    const { bytes } = await lengthOf(at(job, 'copy'));
+    // MySQL keeps to the limit only roughly.
+    assert.ok((Date.parse(TIME) - Date.parse(STARTED)) / 1_000 > (0.7 * bytes) / (8 * 2 ** 20), job.log);
+    await machine.remove([job]);
   });
 
   test('clone.sh waits while all donors are busy with other clones', async () => {

@@ -27,7 +27,7 @@ export const backupJob = (
   defaults?: PodDefaults,
   canVerify = true,
 ): Named<CronJob> => {
-  const keep = backup.retentionPolicy;
+  const { retentionPolicy: keep, cloneMiBPerSecond: limit } = backup;
   return cronJob(mysql, backup, {
     kind: 'backup',
     name: backupName(mysql.metadata.name),
@@ -37,7 +37,12 @@ export const backupJob = (
     verifiesMembers: canVerify,
     steps: [
       { name: 'check', of: 'operator', run: 'check' },
-      { name: 'clone', of: 'member', run: 'clone.sh' },
+      {
+        name: 'clone',
+        of: 'member',
+        run: 'clone.sh',
+        ...(limit ? { env: [{ name: 'CLONE_MIB_PER_SECOND', value: `${limit}` }] } : {}),
+      },
       {
         name: 'upload',
         of: 'operator',

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Clones a running server into copy/, and checks that the copy can be restored. A temporary mysqld runs
 # CLONE, which neither stops nor reconfigures the donor. The donors are the members in job/donors, or an
-# external server given by DONORS, CLONE_USER and CLONE_PASSWORD.
+# external server given by DONORS, CLONE_USER and CLONE_PASSWORD. CLONE_MIB_PER_SECOND limits its speed.
 set -euo pipefail
 . "${BASH_SOURCE%/*}/env.sh"
 . "$SCRIPTS/job.sh"
@@ -95,6 +95,7 @@ copy() {
   is_running || start_private "$RECIPIENT"
   sql 2>"$RUN/said" < <(
     lines "SET SESSION sql_mode = '';" "SET GLOBAL clone_valid_donor_list = $(quoted "$host:$port");" "$settings" "$clone_tls" \
+      "${CLONE_MIB_PER_SECOND:+SET GLOBAL clone_max_data_bandwidth = $CLONE_MIB_PER_SECOND;}" \
       "CLONE INSTANCE FROM $(quoted "$user")@$(quoted "$host"):$port IDENTIFIED BY $(quoted "$password") DATA DIRECTORY = $(quoted "$COPY") REQUIRE SSL;"
   ) & client=$!
   follow & follower=$!

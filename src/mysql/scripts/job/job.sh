@@ -3,6 +3,7 @@
 # access. That server uses as little memory as possible, and changes no data by itself. Of spec.config, it
 # gets little more than what init.cnf has.
 . "$SCRIPTS/memory.sh"
+. "$SCRIPTS/throughput.sh"
 . "$SCRIPTS/server.sh"
 # The folder in which the containers of a Job pass files to each other.
 JOB=$VOLUME/job

@@ -21,9 +21,23 @@ replay_options() {
   # Disable the same engines as the members. If a member substituted InnoDB for a disabled engine, the log
   # still names the disabled one.
   while read -r line; do [[ $line != disabled_storage_engines* ]] || echo "$line"; done <"$CONFIG/my.cnf"
+  replay_speed_options
   [ ! -d "$RECORDED" ] || lines "$(<"$RECORDED/static.cnf")"
   # With spec.restore.allowMissingRows, tolerate changes to missing rows. The server logs a warning for each.
   [ ! -e "$JOB/missing-rows" ] || lines loose_{slave,replica}_exec_mode=IDEMPOTENT
+}
+
+# Prints the my.cnf lines that let a replay write each page as rarely as possible. The redo log and the
+# workers are sized like a member's (throughput.sh).
+replay_speed_options() {
+  local limit mib free
+  limit=$(memory_limit); mib=$((${limit:-1073741824} >> 20))
+  # The redo log gets at most a tenth of the free room, because the data grow during the replay.
+  free=$(stat -f -c '%a * %S >> 20' "$VOLUME" 2>/dev/null) || free=0
+  echo "loose_innodb_redo_log_capacity = $(between 100 "$(redo_mib "$mib")" $(((free) / 10)))M"
+  # Flush pages only when the redo log or the buffer pool fills up, and with few syncs.
+  lines 'innodb_max_dirty_pages_pct_lwm = 0' 'loose_innodb_doublewrite_pages = 128'
+  ! can_apply_in_parallel || echo "replica_parallel_workers = $(between 4 "$(between 4 32 $((mib / 256)))" $((4 * $(cpu_count))))"
 }
 
 # Loads the time zone tables if they are empty. The log refers to time zones by name, and the backup may have

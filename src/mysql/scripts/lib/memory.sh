@@ -135,9 +135,14 @@ tune_allocator() {
 }
 # Prints the memory settings for a Job's temporary mysqld (job.sh), which has no clients.
 private_memory_options() {
-  local limit; limit=$(memory_limit)
+  local limit pool instances; limit=$(memory_limit)
   # Give the buffer pool up to half of the memory, because a replay is six times slower with 32 MiB than with
-  # 128. The rest is for the server itself and for 10,000 tables.
-  echo "innodb_buffer_pool_size = $(between 32 65536 $((${limit:-1073741824} / 2097152 - 128)))M"
+  # 128. The rest is for the server itself and for 10,000 tables. A Job that requests less memory than its
+  # limit sets MYSQL_POOL_MIB (src/controller/desired/job-resources.ts).
+  pool=$(between 32 "${MYSQL_POOL_MIB:-65536}" $((${limit:-1073741824} / 2097152 - 128)))
+  # Round down to a chunk of 128 MiB for each instance, because InnoDB would round up.
+  instances=$((pool < 8192 ? 1 : 8))
+  ((pool < 128)) || pool=$((pool - pool % (128 * instances)))
+  printf 'innodb_buffer_pool_%s\n' "size = ${pool}M" "instances = $instances"
   printf '%s\n' 'table_open_cache = 400' 'table_definition_cache = 400' 'max_connections = 10'
 }
