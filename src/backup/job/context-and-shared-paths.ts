@@ -51,6 +51,12 @@ export const SHARED = {
    * following files. `backup fetch` empties it.
    */
   replay: 'job/replay',
+  /**
+   * The record of the request for which the download is complete, if its replay may be resumed, and the
+   * folder with the relay logs from which it then goes on (src/backup/restore/resume-replay.ts).
+   */
+  request: 'job/replay/request',
+  pending: 'job/replay/pending',
   /** The GTID set that the replay leaves out, and the tables of those transactions as JSON. */
   skipped: 'job/replay/skipped',
   skippedTables: 'job/replay/skipped.json',

@@ -37,6 +37,8 @@ export interface BackupJobSettings {
   readonly skipGtids: GtidSet;
   /** True if the replay may continue past a change whose rows are not in the binary log. */
   readonly allowMissingRows: boolean;
+  /** Identifies the Mysql and the spec of a restore whose replay a later pod may resume. */
+  readonly restoreId: string | undefined;
   /** True in a verification, which restores a backup only to test it. */
   readonly verify: boolean;
   readonly volume: string;
@@ -83,6 +85,7 @@ export function readSettings(env: Environment): BackupJobSettings {
     beforeGtid: env.BEFORE_GTID ? gtidOf(env.BEFORE_GTID) : undefined,
     skipGtids: gtidSetOf(env.SKIP_GTIDS ?? ''),
     allowMissingRows: env.ALLOW_MISSING_ROWS === 'true',
+    restoreId: env.RESTORE_ID || undefined,
     verify: env.ADOPT === 'verify',
     volume: volumeIn(env),
     credentials: env.CREDENTIALS || '/etc/mysql-credentials',
@@ -149,6 +152,10 @@ export const settingsHelp = (): string =>
     ['BEFORE_GTID', 'fetch: restore all commits before this transaction'],
     ['SKIP_GTIDS', 'fetch: the GTID set of the transactions to leave out'],
     ['ALLOW_MISSING_ROWS', 'fetch: "true" to replay a change whose rows the binary log lacks'],
+    [
+      'RESTORE_ID',
+      'fetch: keeps the download of an earlier run with this value, if its replay was interrupted',
+    ],
     ['ADOPT', 'fetch, report: "verify" for backup verification'],
     ['HISTORY_QUERY', 'history: the filters and the limit, as JSON like {"limit":50}'],
     ['UNDO_REQUEST', 'undo: the GTID set to revert and the excluded tables, as JSON'],

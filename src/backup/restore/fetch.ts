@@ -24,6 +24,7 @@ import { assertCanOpenBackup } from './check-readable.ts';
 import { writeSafeLog } from './handle-unsafe-transactions.ts';
 import { describeRestore, planRestore, type RestorePlan } from './plan.ts';
 import { giveUpComparison, planForChecksums } from './plan-restore-for-row-comparison.ts';
+import { allowResuming, forbidResuming, resumeReplay } from './resume-replay.ts';
 import { serveProgress } from './serve-progress.ts';
 import { obstacleToReplay } from './server-compatibility.ts';
 import { skipTransactions } from './skip-transactions.ts';
@@ -49,6 +50,8 @@ export async function fetchBackup(job: BackupJobContext): Promise<undefined> {
     say('an earlier run has put the data in place');
     return;
   }
+  if (await resumeReplay(job)) return;
+  await forbidResuming(job);
   const requestedAt = await firstRequestedAt(job);
   const unusable = new Map<string, Unusable>();
   for (let isDone = false; !isDone; ) {
@@ -138,6 +141,9 @@ async function download(found: RestorePlan, job: BackupJobContext): Promise<void
   await writeFile(at(SHARED.promised), `${formatGtidSet(promised)}\n`);
   await writeFile(at(SHARED.outcome), formatTerminationMessage(outcome()));
   await writeFile(at(SHARED.emptied), formatTerminationMessage(outcome(EMPTIED)));
+  // A logged statement may need a temporary table, which a restart loses. And the report on left-out changes
+  // would lack those of the lost pod.
+  if (!warning && !isSkipping) await allowResuming(job);
   say(message);
 }
 

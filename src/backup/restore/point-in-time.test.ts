@@ -3,7 +3,7 @@
  * server could replay.
  */
 import assert from 'node:assert/strict';
-import { createReadStream, existsSync, readdirSync } from 'node:fs';
+import { createReadStream, existsSync, readdirSync, rmSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { describe, test } from 'node:test';
@@ -89,6 +89,20 @@ async function aDay(bench: BackupBench): Promise<readonly [Segment, Segment, Seg
   const minutes = (...all: readonly number[]) =>
     archive(all.map((minute) => written(10 + minute, `14:0${minute}:00.000500`)));
   return [await minutes(0, 1), await minutes(2, 3), await minutes(4, 5), await minutes(6, 7)];
+}
+
+/**
+ * Stores a backup and archived binlogs in which `statement` is transaction 11, at 14:01. As in an older
+ * release's archive, the segments' indexes do not mark it as unsafe to replay.
+ */
+async function aDayWith(bench: BackupBench, statement: string, isAtomic = false): Promise<void> {
+  await backUp(bench, '03:00:41', 9);
+  const archive = archiveAfter(bench, 9, '03:00:41');
+  await archive([
+    written(10, '14:00:00'),
+    { ...written(11, '14:01:00'), event: queryOf(statement, isAtomic) },
+  ]);
+  await archive([written(12, '14:02:00'), written(13, '14:03:00')]);
 }
 
 const indexOf = ({ name }: Segment): string => `shop/db/log/${UNMARKED}/${name}.json`;
@@ -454,19 +468,6 @@ describe('a restore to before a transaction', () => {
 });
 
 describe('a restore past a transaction that is unsafe to replay', () => {
-  /**
-   * Stores a backup and archived binlogs in which `statement` is transaction 11, at 14:01. As in an older
-   * release's archive, the segments' indexes do not mark it as unsafe to replay.
-   */
-  async function aDayWith(bench: BackupBench, statement: string, isAtomic = false): Promise<void> {
-    await backUp(bench, '03:00:41', 9);
-    const archive = archiveAfter(bench, 9, '03:00:41');
-    await archive([
-      written(10, '14:00:00'),
-      { ...written(11, '14:01:00'), event: queryOf(statement, isAtomic) },
-    ]);
-    await archive([written(12, '14:02:00'), written(13, '14:03:00')]);
-  }
   const CONVERSION = 'ALTER TABLE t ENGINE = InnoDB';
   const WORDS = new RegExp(`changed the engine of app\\.t, .*beforeGtid to ${SOURCE}:11$`);
 
@@ -578,5 +579,70 @@ describe('a verification with checksums of the live data', () => {
     await taken(bench, `${SOURCE}:1-17,${newTimeline(new Date(moment('15:00:00')), earlier, 'restore')}:1`);
     await fetched(bench, VERIFY);
     assert.match(await whyNot(bench), /no backup of this timeline/);
+  });
+});
+
+describe('a restore after a lost pod', () => {
+  const FIRST = { RESTORE_ID: 'first' };
+
+  /** Leaves the volume as a pod does that is lost while it replays this relay log. */
+  const lostIn = (bench: BackupBench, file: number): void => {
+    rmSync(bench.path('job/replay/pending'), { recursive: true, force: true });
+    bench.write(`job/replay/pending/relay-restore.00000${file}`, '');
+    bench.write('copy/shop/orders.ibd', 'partly replayed');
+  };
+  const resumes = async (bench: BackupBench, env: Env): Promise<boolean> =>
+    (await fetched(bench, env)).table === 'partly replayed';
+
+  test('a replay is resumed without a request to the store, but only for the same restore and MySQL version', async () => {
+    await using bench = await BackupBench.create();
+    await aDay(bench);
+    await fetched(bench, FIRST);
+    lostIn(bench, 2);
+    const { length } = bench.fake.requests;
+    assert.deepEqual([await resumes(bench, FIRST), bench.fake.requests.length], [true, length]);
+    assert.equal(await resumes(bench, { RESTORE_ID: 'second' }), false);
+    lostIn(bench, 2);
+    bench.tell({ VERSION: '9.7.5' });
+    assert.equal(await resumes(bench, { RESTORE_ID: 'second' }), false);
+  });
+
+  test('a download that has failed halfway is not taken for an earlier complete one', async () => {
+    await using bench = await BackupBench.create();
+    await aDay(bench);
+    await fetched(bench, FIRST);
+    lostIn(bench, 2);
+    await refused(bench, { ...to('01:00:00'), RESTORE_ID: 'second' }, /targetTime/);
+    lostIn(bench, 2);
+    assert.equal(await resumes(bench, FIRST), false);
+  });
+
+  test('a replay is not resumed once the script has given up its relay logs, or for a fourth time at the same one', async () => {
+    await using bench = await BackupBench.create();
+    await aDay(bench);
+    await fetched(bench, FIRST);
+    bench.write('copy/shop/orders.ibd', 'partly replayed');
+    assert.equal(await resumes(bench, FIRST), false);
+    const results: boolean[] = [];
+    for (const file of [1, 1, 2, 2, 2, 2]) {
+      lostIn(bench, file);
+      results.push(await resumes(bench, FIRST));
+    }
+    assert.deepEqual(results, [true, true, true, true, true, false]);
+  });
+
+  test('a replay that leaves a transaction out, or whose rows may differ, is never resumed', async () => {
+    await using skipping = await BackupBench.create();
+    await aDay(skipping);
+    await using doubtful = await BackupBench.create();
+    await aDayWith(doubtful, 'ALTER TABLE t ADD id INT AUTO_INCREMENT PRIMARY KEY', true);
+    for (const [bench, env] of [
+      [skipping, { ...FIRST, SKIP_GTIDS: `${SOURCE}:11` }],
+      [doubtful, FIRST],
+    ] as const) {
+      await fetched(bench, env);
+      lostIn(bench, 1);
+      assert.equal(await resumes(bench, env), false);
+    }
   });
 });

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aCluster } from '../../../test/support/cluster.ts';
+import type { MysqlSpec } from '../../api/mysql.ts';
 import { selectorLabels } from '../../api/object-names-labels-and-ports.ts';
 import { backupJob, verifyJob } from '../features/backup/desired-cronjobs.ts';
 import { restoreJob } from '../features/backup/desired-restore.ts';
@@ -102,4 +103,16 @@ test('the mysqld of a backup or verification requests the memory for the buffer 
   assert.deepEqual(sizesWith('2Gi', '10Gi'), ['128 in 384Mi', '896 in 1348Mi']);
   assert.deepEqual(sizesWith('64Gi', '10Gi'), ['4096 in 4848Mi', '10240 in 11860Mi']);
   assert.deepEqual(sizesWith('64Gi', '2Ti'), ['4096 in 4848Mi', '32640 in 37060Mi']);
+});
+
+test('a restore goes on from an earlier download after a change of its resources, but not of its target or of the Mysql', () => {
+  const idOf = (uid: string, spec: Partial<MysqlSpec>): string | undefined => {
+    const { mysql } = aCluster({ restore: {}, ...spec }).observed();
+    const job = restoreJob({ ...mysql, metadata: { ...mysql.metadata, uid } }, {}, 'operator:1');
+    const fetch = job.spec?.template.spec?.initContainers?.find(({ name }) => name === 'fetch');
+    return fetch?.env?.find(({ name }) => name === 'RESTORE_ID')?.value;
+  };
+  assert.equal(idOf('a', { resources: { limits: { memory: '8Gi' } } }), idOf('a', {}));
+  assert.notEqual(idOf('a', { restore: { backup: 'other' } }), idOf('a', {}));
+  assert.notEqual(idOf('b', {}), idOf('a', {}));
 });

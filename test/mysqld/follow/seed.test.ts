@@ -103,7 +103,7 @@ describe('a seed by SQL', { skip: noFollower }, () => {
   test("a follower's seed Job ends a mysqld that hangs during the copy, and says so", async () => {
     pod.variables = { STALL_SECONDS: '8' };
     const message = await killedInTheCopy(async () => {
-      await eventually('the snapshot waits', 60, async () => /lock/.test(pod.log));
+      await eventually('the snapshot waits', 60, async () => /not locked yet/.test(pod.log));
       await pod.signal('SIGSTOP');
     }).finally(() => {
       pod.variables = {};

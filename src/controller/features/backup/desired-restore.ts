@@ -136,10 +136,10 @@ const adoption = (replaysLog: boolean): readonly Step[] => [
 
 type Work = Pick<JobInput, 'steps' | 'store' | 'encryptionSecret' | 'mounted'>;
 
-const workOf = ({ spec: { backup } }: Mysql, restore: Restore): Work => ({
-  steps: restore.server ? stepsFromServer(restore.server) : stepsFromStore(restore),
-  store: restore.server ? undefined : (restore.store ?? backup?.store),
-  encryptionSecret: restore.encryptionSecret ?? backup?.encryptionSecret,
+const workOf = (mysql: Mysql, restore: Restore): Work => ({
+  steps: restore.server ? stepsFromServer(restore.server) : stepsFromStore(mysql, restore),
+  store: restore.server ? undefined : (restore.store ?? mysql.spec.backup?.store),
+  encryptionSecret: restore.encryptionSecret ?? mysql.spec.backup?.encryptionSecret,
 });
 
 function seed(mysql: Mysql, follow: NonNullable<MysqlSpec['follow']>): Work {
@@ -157,7 +157,7 @@ function seed(mysql: Mysql, follow: NonNullable<MysqlSpec['follow']>): Work {
   };
 }
 
-function stepsFromStore(restore: Restore): readonly [Step, ...Step[]] {
+function stepsFromStore(mysql: Mysql, restore: Restore): readonly [Step, ...Step[]] {
   const { store, name, namespace, backup, targetTime, beforeGtid, skipGtids, allowMissingRows } = restore;
   const env = Object.entries({
     // Error messages about the store name this spec field.
@@ -169,6 +169,8 @@ function stepsFromStore(restore: Restore): readonly [Step, ...Step[]] {
     BEFORE_GTID: beforeGtid,
     SKIP_GTIDS: skipGtids,
     ALLOW_MISSING_ROWS: allowMissingRows && 'true',
+    // A later Mysql of this name can inherit the volume, but must get what the bucket has by then.
+    RESTORE_ID: `${mysql.metadata.uid}/${restoreId(mysql)}`,
   }).flatMap(([variable, value]): EnvVar[] => (value ? [{ name: variable, value }] : []));
   return [
     { name: 'facts', of: 'member', run: 'facts.sh' },

@@ -4,7 +4,7 @@
 #
 # With ADOPT=verify, the copy is deleted after the verification. A restore runs this script twice, with
 # ADOPT=prepare and ADOPT=finish, and runs `backup full-text` in between. The Job can be killed at any moment
-# and run again from its first container.
+# and run again from its first container. A replay then goes on where it was (resume.sh).
 set -euo pipefail
 . "${BASH_SOURCE%/*}/env.sh"
 . "$SCRIPTS/job.sh"

@@ -31,8 +31,13 @@ empty_scratch() {
   [ -z "$mysqld_pid" ] || wait "$mysqld_pid" 2>/dev/null || :
   rm -rf "$COPY" "$JOB" || say 'data may remain on the scratch volume'
 }
+# distrust_copy EXIT_CODE: Makes the next attempt start from the download if the script has failed with a
+# server on the copy, which may be the cause. Exit code 143 means that the pod was deleted.
+distrust_copy() {
+  [[ $1 = @(0|143) || $BASHPID != "$$" || $DATA != "$COPY" ]] || rm -f "$REPLAY/request" || :
+}
 exit_code=0
-trap 'exit_code=$?; kill -KILL $(jobs -p) 2>/dev/null || :; empty_scratch "$exit_code"' EXIT
+trap 'exit_code=$?; kill -KILL $(jobs -p) 2>/dev/null || :; distrust_copy "$exit_code"; empty_scratch "$exit_code"' EXIT
 trap 'exit 143' TERM INT
 mkdir -p "$JOB"
 
@@ -86,7 +91,7 @@ private_config() {
     'enforce_gtid_consistency = ON' 'performance_schema = OFF' 'loose_mysqlx = OFF'
   # Generating certificates and RSA keys takes a third of a start, and this server uses none.
   [ -n "${makes_keys:-}" ] || lines loose_{auto_generate_certs,{sha256,caching_sha2}_password_auto_generate_rsa_keys}=OFF
-  # Commits need not be durable, because the Job starts over after a crash.
+  # Commits need not be durable, because the Job repeats them after a crash.
   echo 'innodb_flush_log_at_trx_commit = 0'
   if has_log; then replay_options; fi
   # The copy may contain scheduled events and replication channels, which must not run.

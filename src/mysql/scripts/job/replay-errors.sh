@@ -81,6 +81,7 @@ apply_rewritten() {
   [ "$error_number" = 1032 ] && [ -n "$failed" ] && find_rewritten || return
   own "$(<"$REPLAY/precondition.${entry[3]}")"
   [ "$answer" = 1 ] || { say "the deletes of $failed cannot be rewritten exactly with these tables' keys"; return 1; }
+  forbid_resuming
   dd if="$REPLAY/rewritten" of="$file" bs=1M iflag=skip_bytes,count_bytes skip="${entry[1]}" count="${entry[2]}" status=none || return
   lines "$file" >"${file%.*}.index"
   verbatim "$(replay_channel "${file##*/}") $(resume_replay "$ignored") FOR CHANNEL '$channel'"
@@ -102,6 +103,7 @@ await_rewritten() {
 # the Job's next step then fails with a message that has the transaction's time and tables.
 stop_replay() {
   local failure=('the log cannot be replayed' "channel 'restore'")
+  forbid_resuming
   # Leaving a transaction out is no remedy for a lack of room or for a lock.
   case $error_number in
     3 | 1021 | 1114) broken 'the log cannot be replayed, probably for lack of room: set a larger storage size' "${failure[1]}" ;;

@@ -8,8 +8,9 @@ LOOK=${LOOK:-5}
 # missing, the settings of this Mysql apply.
 RECORDED=$JOB/settings
 . "$SCRIPTS/replay-errors.sh"
+. "$SCRIPTS/resume.sh"
 
-has_log() { [ -e "$JOB/log/relay-restore.000001" ]; }
+has_log() { [ -e "$JOB/log/relay-restore.000001" ] || [ -d "$PENDING" ]; }
 # Prints the my.cnf lines for a replay. Without replicate_same_server_id, the server would silently skip all
 # transactions of the member that has the same server_id. With innodb_strict_mode, the replay would fail on a
 # table that a client created with that mode off.
@@ -60,6 +61,7 @@ leave_out() {
   [ "$answer" = "$stuck_at" ] || tries=0
   stuck_at=$answer tries=$((tries + 1))
   [ -n "$answer" ] && ((tries < 5)) || return
+  forbid_resuming
   ((tries < 3)) || { engines="<> 'InnoDB'"; cp "$JOB"/{emptied,outcome}; }
   # Empty the skipped tables, which would otherwise keep rows that the log deletes.
   empty_tables "$engines"
@@ -108,7 +110,7 @@ look() {
   own "$(replay_status)" --vertical --column-names
   while IFS=: read -r name value; do
     case ${name// /} in
-      Relay_Log_File) file=$((10#${value##*.})) ;;
+      Relay_Log_File) file=$((10#${value##*.} - first + 1)) ;;
       Relay_Log_Pos) position=${value# } ;;
       Replica_SQL_Running|Slave_SQL_Running) running=${value# } ;;
       Exec_Source_Log_Pos|Exec_Master_Log_Pos) source_position=${value# } ;;
@@ -117,21 +119,23 @@ look() {
     esac
   done <<<"$answer"
   reached=$position
-  for size in "${sizes[@]:0:file-1}"; do reached=$((reached + size)); done
+  for size in "${sizes[@]:0:file > 0 ? file - 1 : 0}"; do reached=$((reached + size)); done
 }
 # replay GTID_SET: Replays the log until the server has these transactions or the log ends. GTID_SET is an SQL
 # literal.
 replay() {
   local running reached files sizes=() total=0 size was_busy=yes error_number source_position ignored='' statements='' wait=$LOOK told=$SECONDS
-  local stuck_at='' tries=0 engines="= 'MEMORY'" failed='' workers='' serial_from='' entry=() overwrites=0
+  local stuck_at='' tries=0 engines="= 'MEMORY'" failed='' workers='' serial_from='' entry=() overwrites=0 first
   rm -f "$REPLAY/stopped-at"
   has_log || return 0
   begin_report
+  load_zones
+  if [ -d "$PENDING" ]; then take_over_replay; else keep_resumable; fi
   open_channel
+  first=$((10#${files[0]##*.}))
   # Read the sizes in batches, because a month of logs has more files than fit on one command line.
   while [ "${#sizes[@]}" -lt "${#files[@]}" ]; do mapfile -t -O "${#sizes[@]}" sizes < <(stat -c %s "${files[@]:${#sizes[@]}:1000}"); done
   for size in "${sizes[@]}"; do total=$((total + size)); done
-  load_zones
   [ ! -d "$RECORDED" ] || own "$(<"$RECORDED/dynamic.sql")"
   say "replaying $((total / 1048576)) MiB"
   resume
@@ -155,6 +159,7 @@ replay() {
     limit_warnings
     [ "$wait" = "$LOOK" ] || [ $((SECONDS - told)) -gt "${LOOK%.*}" ] || continue
     told=$SECONDS
+    release_applied
     say "replayed $((reached * 100 / total)) % of $((total / 1048576)) MiB"
     if use_all_workers; then resume; was_busy=yes; continue; fi
     own "$busy_threads"
@@ -162,6 +167,7 @@ replay() {
     was_busy=${answer#0}
   done
   own "$(end_replay)"
+  forbid_resuming
   keep_warnings
   ! leaves_changes_out || record_cascades
   say 'the replay has ended'
