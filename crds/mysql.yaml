@@ -795,6 +795,15 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches('^([0-9]+h)?([0-9]+m)?$') && self.matches('[1-9]')
                               message: "minInterval is in hours and minutes, at least 1m, for example 30m, 6h or 1h30m"
+                    recoveryTimeObjective:
+                      type: string
+                      maxLength: 10
+                      description: >-
+                        The longest acceptable time of a restore, for example 2h. A backup starts early enough to keep the estimate in
+                        status.backup.restoreEstimate below it, but at most once in onLogGrowth.minInterval.
+                      x-kubernetes-validations:
+                        - rule: self.matches('^([0-9]+h)?([0-9]+m)?$') && self.matches('[1-9]')
+                          message: "recoveryTimeObjective is in hours and minutes, at least 1m, for example 30m, 6h or 1h30m"
                     retentionPolicy:
                       type: string
                       maxLength: 10
@@ -1678,6 +1687,25 @@ spec:
                         name: { type: string, description: The backup's name in the bucket. }
                         time: { type: string, format: date-time, description: Time of the verification. }
                         place: { type: string, description: Internal. A digest of the object store and the encryption Secret that the Job used. }
+                    restoreEstimate:
+                      type: object
+                      description: How long the Job of a restore to the latest point would take. Updated when that changes by a tenth.
+                      required: [seconds, basis]
+                      properties:
+                        seconds: { type: integer, format: int64, description: The time to download the last backup and to replay the binary log since. }
+                        basis: { type: string, enum: [Verification, Assumed], description: Whether a verification has measured the rates. }
+                        warning: { type: string, description: Why spec.backup.recoveryTimeObjective is not kept. }
+                    restoreTiming:
+                      type: object
+                      description: Internal. What the last verification has restored, and how long that took. The log is of the last one that had enough.
+                      required: [dataBytes, dataMillis, logBytes, logTransactions, logMillis, otherMillis]
+                      properties:
+                        dataBytes: { type: integer, format: int64, description: The size of the backup's data. }
+                        dataMillis: { type: integer, format: int64, description: The time of their download. }
+                        logBytes: { type: integer, format: int64, description: The size of the binary log. }
+                        logTransactions: { type: integer, format: int64, description: The number of its transactions. }
+                        logMillis: { type: integer, format: int64, description: The time of its download and replay. }
+                        otherMillis: { type: integer, format: int64, description: The time to start the server and to check the tables. }
                     lastFailedVerification:
                       <<: *failure
                       description: The last failed backup verification.

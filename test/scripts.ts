@@ -67,6 +67,10 @@ export const GROUPS: Readonly<Record<string, Partial<Record<Script, Line>>>> = {
     'bench:binlog': ['minutes', 'Measures how full the binary log makes a volume'],
     'bench:tenants': ['minutes', 'Measures the archiver beside stores that stall'],
     'bench:recovery': ['30 min', 'Times backups, restores and replays'],
+    'bench:restore': [
+      'minutes',
+      'Measures a resumed replay, one on a slow disk, and the estimate of a restore',
+    ],
     'bench:history': ['minutes', 'Compares the search of the binary log with mysqlbinlog'],
     'bench:undo': ['minutes', 'Times an undo of many rows'],
     'bench:comparison': [

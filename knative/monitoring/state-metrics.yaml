@@ -49,6 +49,9 @@ spec:
         - name: restore_compared
           help: When a restore last equalled the live data, with spec.backup.compareRows; 0 if never
           each: { type: Gauge, gauge: { path: [status, backup, lastCompared, time], nilIsZero: true } }
+        - name: restore_estimate_seconds
+          help: How long a restore to the latest point would take, as in status.backup.restoreEstimate; 0 without a backup
+          each: { type: Gauge, gauge: { path: [status, backup, restoreEstimate, seconds], nilIsZero: true } }
         - name: restore_differing_tables
           help: Tables in which a restore differed from the live data, until a comparison holds
           each: { type: Gauge, gauge: { path: [status, backup, difference, count], nilIsZero: true } }

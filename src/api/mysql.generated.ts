@@ -890,6 +890,10 @@ enabled?: boolean
 minInterval?: string
 }
 /**
+ * The longest acceptable time of a restore, for example 2h. A backup starts early enough to keep the estimate in status.backup.restoreEstimate below it, but at most once in onLogGrowth.minInterval.
+ */
+recoveryTimeObjective?: string
+/**
  * Recovery window, for example 30d, 4w or 6m. Older backups are deleted after a successful backup; the last successful one is always kept. By default all are kept.
  */
 retentionPolicy?: string
@@ -2272,6 +2276,52 @@ time: string
  * Internal. A digest of the object store and the encryption Secret that the Job used.
  */
 place?: string
+}
+/**
+ * How long the Job of a restore to the latest point would take. Updated when that changes by a tenth.
+ */
+restoreEstimate?: {
+/**
+ * The time to download the last backup and to replay the binary log since.
+ */
+seconds: number
+/**
+ * Whether a verification has measured the rates.
+ */
+basis: ("Verification" | "Assumed")
+/**
+ * Why spec.backup.recoveryTimeObjective is not kept.
+ */
+warning?: string
+}
+/**
+ * Internal. What the last verification has restored, and how long that took. The log is of the last one that had enough.
+ */
+restoreTiming?: {
+/**
+ * The size of the backup's data.
+ */
+dataBytes: number
+/**
+ * The time of their download.
+ */
+dataMillis: number
+/**
+ * The size of the binary log.
+ */
+logBytes: number
+/**
+ * The number of its transactions.
+ */
+logTransactions: number
+/**
+ * The time of its download and replay.
+ */
+logMillis: number
+/**
+ * The time to start the server and to check the tables.
+ */
+otherMillis: number
 }
 /**
  * The last failed backup verification.

@@ -105,11 +105,23 @@ const noDefault = { classes: [{ metadata: { name: 'kept' }, provisioner: 'any' }
 const withConditions = (...conditions: object[]): Change =>
   shop({}, { conditions: [...conditions, { type: 'Protected', status: 'True' }] });
 const inState = (reason: string): Change => withConditions({ type: 'Ready', status: 'False', reason });
+const withEstimate = (estimate: object): Change =>
+  shop(
+    { backup: { ...backup, recoveryTimeObjective: '1h' } },
+    { backup: { lastVerified, restoreEstimate: { seconds: 600, ...estimate } } },
+  );
 const UNAPPLIED =
   'unknown memory-limit, unknown requests, unknown backup, unknown restore, unknown compare-rows, unknown scratch-class, unknown compression';
 
 const CASES: readonly (readonly [string, Change, string])[] = [
   ['everything in place', {}, ''],
+  ['a recovery time objective that is kept', withEstimate({ basis: 'Verification' }), ''],
+  ['an objective and assumed rates', withEstimate({ basis: 'Assumed' }), 'unknown recovery-time'],
+  [
+    'an objective that cannot be kept',
+    withEstimate({ basis: 'Assumed', warning: 'Raise it.' }),
+    'no recovery-time',
+  ],
   ['no resources', shop({ resources: undefined }), 'no memory-limit, no requests'],
   ['only a memory limit', shop({ resources: { limits: { memory: '2Gi' } } }), 'no requests'],
   [

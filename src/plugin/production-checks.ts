@@ -21,6 +21,7 @@ import { canChooseForeignKeys } from '../mysql/config/foreign-keys-marker.ts';
 import { turnsOn } from '../mysql/config/validate-and-render-options.ts';
 import { countWithNoun } from '../util/count-with-noun.ts';
 import { defaultClassOf } from './default-storage-class.ts';
+import { describeRestoreEstimate } from './describe-restore-estimate.ts';
 import type { ProductionFacts } from './production-check-inputs.ts';
 
 interface Verdict {
@@ -87,6 +88,10 @@ const CHECKS: Readonly<Record<string, ProductionCheck>> = {
   zones: (facts) => placement(facts, (hosts) => zones(facts, hosts)),
   backup: onceApplied(backup),
   restore: onceApplied(restore),
+  'recovery-time': (facts, typed) =>
+    facts.mysql.spec.backup?.recoveryTimeObjective
+      ? onceApplied(recoveryTime)(facts, typed)
+      : ok('no objective is set'),
   'compare-rows': onceApplied(compareRows),
   'equal-members': equalMembers,
   'storage-class': storageClass,
@@ -306,6 +311,21 @@ function restore({ mysql, now }: ProductionFacts, typed: AddKubectlOptions): Ver
         `only an older backup was ${verified}: verification is suspended while the members are stopped`,
         `Run: ${verify}`,
       );
+}
+
+/** Checks that a restore would keep spec.backup.recoveryTimeObjective, at rates that were measured. */
+function recoveryTime(
+  { mysql: { metadata, spec, status } }: ProductionFacts,
+  typed: AddKubectlOptions,
+): Verdict {
+  const estimate = status?.backup?.restoreEstimate;
+  const follow = typed(`kubectl mysql backups ${metadata.name}`);
+  if (!estimate) return unknown('there is no backup to estimate from', `Follow it with: ${follow}`);
+  const time = `a restore would take ${describeRestoreEstimate(estimate)}`;
+  if (estimate.warning) return no(time, estimate.warning.replace(/\.$/, ''));
+  return estimate.basis === 'Verification'
+    ? ok(`${time}, and the objective is ${spec.backup?.recoveryTimeObjective}`)
+    : unknown(time, 'Run a verification some hours after a backup, so that it measures the replay too');
 }
 
 /** Checks that restores are compared with the live rows. A restore can succeed and still have other rows. */

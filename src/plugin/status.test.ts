@@ -33,6 +33,14 @@ test('`kubectl mysql status` shows how often a member has crashed, and the last 
   assert.match(shown({ crashes }), /^Crashes of db-0: 2, the last .* ago \(OOMKilled\)\.$/m);
 });
 
+test('`kubectl mysql status` shows the time of a restore, and why its objective is not kept', () => {
+  const restoreEstimate = { seconds: 9_000, basis: 'Assumed', warning: 'Too long.' } as const;
+  assert.match(
+    shown({ backup: { restoreEstimate } }),
+    /^A restore would take about 2\.5 h, at assumed rates\.\nToo long\.$/m,
+  );
+});
+
 test('`kubectl mysql status` marks an ONLINE member whose volume hangs', () =>
   assert.match(
     shown({ members: [{ name: 'db-0', state: 'ONLINE', disk: 'Stalled' }] }),

@@ -5,6 +5,7 @@ import { traitsOf } from '../api/state-traits.ts';
 import { caveatOf, explainMemberState, headlineOf } from '../api/summarize-conditions.ts';
 import { CommandError, Forbidden, type Kubectl } from './client/kubectl.ts';
 import { age, type Paint, table } from './client/terminal-format.ts';
+import { describeRestoreEstimate } from './describe-restore-estimate.ts';
 import { findingLines } from './promote-obstacles.ts';
 import { type DatabaseSummary, databaseLines } from './status-databases.ts';
 import { type PoolerUsage, usageLines } from './status-pooler.ts';
@@ -51,6 +52,7 @@ export const summaryOf = (mysql: Mysql, next: string) => ({
   members: mysql.status?.members ?? [],
   crashes: mysql.status?.crashes,
   storage: mysql.status?.storage,
+  restoreEstimate: mysql.status?.backup?.restoreEstimate,
   routing: mysql.status?.routing,
   pooler: conditionOf(mysql.status, 'PoolerReady'),
   sleep: mysql.status?.sleep,
@@ -146,6 +148,7 @@ export function details(
     ...(degraded ? [paint('red', `Degraded: ${degraded}`)] : []),
     ...[singleCopy, rejection].flatMap((warning) => (warning ? paint('red', warning) : [])),
     ...(protection ? [isConditionTrue(mysql, 'Protected') ? protection : paint('red', protection)] : []),
+    ...restoreLines(mysql, paint),
     ...(status?.tls?.warning ? [paint('red', `Certificate: ${status.tls.warning}`)] : []),
     ...(status?.storage?.warning ? [paint('red', `Storage: ${status.storage.warning}`)] : []),
     ...crashLines(mysql, now),
@@ -172,6 +175,13 @@ export function details(
     `Next:  ${paint('bold', next)}`,
   ];
   return lines.join('\n');
+}
+
+function restoreLines({ status }: Mysql, paint: Paint): string[] {
+  const estimate = status?.backup?.restoreEstimate;
+  if (!estimate) return [];
+  const line = `A restore would take ${describeRestoreEstimate(estimate)}.`;
+  return estimate.warning ? [line, paint('red', estimate.warning)] : [line];
 }
 
 const crashLines = ({ status }: Mysql, now: Date): string[] =>

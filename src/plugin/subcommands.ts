@@ -12,6 +12,7 @@ import { JOB_WAIT_SECONDS, stateMessageOf, waitFor } from './client/poll-until-d
 import { CLIENT_WRAPPER } from './client/sql-session.ts';
 import { paintFor, table } from './client/terminal-format.ts';
 import { compareMembers, describeComparison } from './compare-member-checksums.ts';
+import { describeRestoreEstimate } from './describe-restore-estimate.ts';
 import { exportDump } from './dump/export/export.ts';
 import { importDump } from './dump/import/import.ts';
 import { history } from './history.ts';
@@ -142,6 +143,7 @@ async function backups({ kubectl, args, json }: Invocation): Promise<number> {
           ['Last successful backup', found.lastSuccessfulBackup?.name],
           ['Earliest recovery point', found.firstRecoverabilityPoint],
           ['Latest recovery point', latestRecoveryPoint(mysql)],
+          ['Time of a restore', found.restoreEstimate && describeRestoreEstimate(found.restoreEstimate)],
           ['Last verified', found.lastVerified?.time],
           ['Last equal to the live data', found.lastCompared?.time],
         ].flatMap(([what = '', value]) => (value ? [[what, value]] : [])),

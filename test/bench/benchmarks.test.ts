@@ -77,6 +77,13 @@ test('npm run bench:binlog, which checks that binary logs do not fill a small vo
   assert.ok(writtenMiB >= 1 && peakPercent[0] > 0);
 });
 
+test('npm run bench:restore --only estimate prints the estimated and the real time of a restore', {
+  skip: noMysqld,
+}, async () => {
+  const { real, ratio } = JSON.parse(await lastLineOf('bench:restore', '--only estimate --data 1 --log 100'));
+  assert.ok(real > 0 && ratio > 0);
+});
+
 test("npm run bench:history prints the binlog search's speedup over mysqlbinlog and its peak memory", {
   skip: noMysqlbinlog,
 }, async () => {

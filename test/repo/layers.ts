@@ -31,7 +31,7 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
   agent: 'agent/*',
 
   'backup/store': '',
-  'backup/status': 'api kubernetes mysql',
+  'backup/status': 'api kubernetes mysql backup/repository',
   'backup/repository': 'api mysql backup/store',
   'backup/job': 'api mysql backup/store backup/status backup/repository',
   'backup/full': 'api mysql backup/store backup/status backup/repository backup/job backup/restore',

@@ -11,6 +11,7 @@ import { formatGtidSet } from '../../mysql/gtid.ts';
 import type { ArchiverStatus } from '../status/archiver-status.ts';
 import { growthBackupDueAt, restoreCapacityBytes } from '../status/backup-due-by-binlog-growth.ts';
 import { checkOf, hasLostObjects } from '../status/bucket-findings.ts';
+import { restoreEstimateOf } from '../status/reported-restore-estimate.ts';
 import { unsafeTransactionSince } from '../status/unsafe-transaction-since-backup.ts';
 import type { Shipped } from './ship-segments.ts';
 
@@ -109,15 +110,19 @@ export function shouldNotifyOfCheck(
 }
 
 /**
- * True if the reconciler should be notified that the binary log since the last backup has grown too large. It
- * stays true until the Mysql's status shows a reaction.
+ * True if the reconciler should be notified that the binary log since the last backup has grown too large, or
+ * that the reported time of a restore is out of date. It stays true until the Mysql's status shows a
+ * reaction.
  */
 export function shouldNotifyOfRestore(archiverStatus: ArchiverStatus, mysql: Mysql, now: Date): boolean {
   const { recovery } = archiverStatus;
   const isProtected = mayBeProtected(mysql.status);
   if (!recovery) return false;
   if (isProtected && recovery.dataBytes + recovery.logBytes > restoreCapacityBytes(mysql)) return true;
-  return now.getTime() >= (growthBackupDueAt(mysql, recovery) ?? Number.POSITIVE_INFINITY);
+  const { backup = {} } = mysql.status ?? {};
+  const { restoreEstimate: reported } = backup;
+  if (reported && restoreEstimateOf(mysql.spec.backup, backup, archiverStatus, now) !== reported) return true;
+  return now.getTime() >= (growthBackupDueAt(mysql, archiverStatus, now) ?? Number.POSITIVE_INFINITY);
 }
 
 /**

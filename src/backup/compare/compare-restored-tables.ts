@@ -11,6 +11,7 @@ import { countWithNoun } from '../../util/count-with-noun.ts';
 import type { BackupJobContext } from '../job/context-and-shared-paths.ts';
 import { readChecksums, type TableSum } from '../job/live-table-checksums-file.ts';
 import { readStoppedReplay, verificationStopMessage } from '../restore/explain-stopped-replay.ts';
+import { withTiming } from '../restore/measure-timing.ts';
 import { parseTerminationMessage, type TerminationMessage } from '../status/termination-message.ts';
 import { computeTableChecksum } from './table-checksum.ts';
 import { differingTables, notCompared, type Restored, verdictOf } from './verdict.ts';
@@ -29,17 +30,18 @@ export const compare = ({ settings, say, signal }: BackupJobContext): Promise<Te
     const outcome = parseTerminationMessage(message);
     if (exitCode !== 0 || !outcome || !('verified' in outcome))
       throw new Permanent(message || `adopt.sh ended with ${exitCode}`);
+    const verified = await withTiming(outcome.verified, settings.volume);
     const live = (await readChecksums(settings.volume)) ?? { why: 'no checksums were taken' };
     if ('why' in live) {
       say(`not compared: ${live.why}`);
-      return notCompared(outcome.verified, live.why);
+      return notCompared(verified, live.why);
     }
     say(`comparing ${countWithNoun(live.tables.length, 'table')}`);
     const restored = await restoredChecksums(server);
     const differing = differingTables(live.tables, restored.tables);
     for (const name of differing) say(`${name} differs`);
     say(`found differences in ${countWithNoun(differing.length, 'table')}`);
-    return verdictOf(outcome.verified, live, restored);
+    return verdictOf(verified, live, restored);
   });
 
 async function restoredChecksums(server: PrivateServer): Promise<Restored> {

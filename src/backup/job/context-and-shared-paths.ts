@@ -42,6 +42,9 @@ export const SHARED = {
    * `outcome` if the binlog replay had to empty non-InnoDB tables (other than MEMORY tables).
    */
   emptied: 'job/emptied',
+  /** What a verification has downloaded and how long that took, and how long adopt.sh then took. */
+  fetchTiming: 'job/fetch-timing.json',
+  adoptSeconds: 'job/adopt-seconds',
   /** Records when the restore to spec.restore.targetTime was first attempted. */
   asked: 'job/asked',
   /** The folder with the binary logs that adopt.sh replays. */

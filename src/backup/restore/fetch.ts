@@ -6,7 +6,15 @@ import { existsSync, statSync } from 'node:fs';
 import { readFile, rm, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Permanent } from '../../errors.ts';
-import { formatGtidSet, intersection, isEmpty, parseGtidSet, sameGtids, union } from '../../mysql/gtid.ts';
+import {
+  count,
+  formatGtidSet,
+  intersection,
+  isEmpty,
+  parseGtidSet,
+  sameGtids,
+  union,
+} from '../../mysql/gtid.ts';
 import { countWithNoun } from '../../util/count-with-noun.ts';
 import { type BackupJobContext, SHARED } from '../job/context-and-shared-paths.ts';
 import { formatTerminationMessage } from '../job/format-termination-message.ts';
@@ -22,6 +30,7 @@ import type { TerminationMessage } from '../status/termination-message.ts';
 import { ArchiveReader } from './binlog-archive-reader.ts';
 import { assertCanOpenBackup } from './check-readable.ts';
 import { writeSafeLog } from './handle-unsafe-transactions.ts';
+import { writeFetchTiming } from './measure-timing.ts';
 import { describeRestore, planRestore, type RestorePlan } from './plan.ts';
 import { giveUpComparison, planForChecksums } from './plan-restore-for-row-comparison.ts';
 import { allowResuming, forbidResuming, resumeReplay } from './resume-replay.ts';
@@ -109,6 +118,7 @@ async function download(found: RestorePlan, job: BackupJobContext): Promise<void
   say(`fetching backup ${name} of ${time}${more}, ${formatSize(total)}, from ${settings.place}`);
   using progress = new Progress(total, say);
   await using _server = await serveProgress(progress, settings.progress, say);
+  const began = performance.now();
   // Fetch the log before the data: it is usually smaller, and may show that another backup is needed.
   const { selection, warning, hasMissingRows } = await writeSafeLog(
     plan,
@@ -123,7 +133,15 @@ async function download(found: RestorePlan, job: BackupJobContext): Promise<void
   const mayPassOver = hasMissingRows || (isSkipping && settings.allowMissingRows);
   if (mayPassOver) await writeFile(at(SHARED.missingRows), '');
   await writeReplaySettings(backup.settings, at(SHARED.settings));
+  const logEnded = performance.now();
   await downloadData(backup, copy, progress, job);
+  await writeFetchTiming(settings.volume, {
+    dataBytes: backup.dataBytes,
+    dataMillis: Math.round(performance.now() - logEnded),
+    logBytes: segments.reduce((sum, { rawBytes }) => sum + rawBytes, 0),
+    logTransactions: count(selection.taken),
+    logMillis: Math.round(logEnded - began),
+  });
   const leftOut = backup.tablesLeftOut
     ? ` The backup lacks the rows of tables that are not InnoDB (${backup.tablesLeftOut}).`
     : '';

@@ -16,6 +16,7 @@ import {
   restoreStopMessage,
   verificationStopMessage,
 } from './explain-stopped-replay.ts';
+import { withTiming } from './measure-timing.ts';
 import { readPassedOver } from './passed-over.ts';
 import { listTablesBriefly, parseCascades, reachedTables } from './reached-tables.ts';
 
@@ -32,7 +33,10 @@ export async function reportReplay(
   if (stop && isVerification) throw new Permanent(verificationStopMessage(stop));
   if (stop) throw new Permanent(restoreStopMessage(stop, await readShared(volume, SHARED.skipped)));
   const outcome = parseTerminationMessage(await readShared(volume, SHARED.outcome));
-  if (isVerification) return outcome;
+  if (isVerification)
+    return outcome && 'verified' in outcome
+      ? { verified: await withTiming(outcome.verified, volume) }
+      : outcome;
   if (outcome && 'restored' in outcome) {
     const message = outcome.restored.message + (await describeLeftOut(job));
     await writeFile(join(volume, SHARED.outcome), formatTerminationMessage({ restored: { message } }));

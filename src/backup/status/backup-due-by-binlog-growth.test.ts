@@ -16,7 +16,7 @@ function dueAfter(data: number, log: number, onLogGrowth = {}, status = {}) {
   }).observed();
   const backup = { lastSuccessfulBackup: { name: 'last', time, bytes: 1, seconds: 1 }, ...status };
   const recovery = { backup: 'last', server: '8.4.2', dataBytes: data * 1e9, logBytes: log * 1e9 };
-  const from = growthBackupDueAt({ ...mysql, status: { backup } }, recovery);
+  const from = growthBackupDueAt({ ...mysql, status: { backup } }, { recovery, gtids: '' }, new Date(time));
   return from && (from - Date.parse(time)) / 60_000;
 }
 

@@ -5,9 +5,10 @@
 import { type Mysql, specSize } from '../../api/mysql.ts';
 import { durationOf, millisOf } from '../../api/timestamp.ts';
 import { quantity } from '../../kubernetes/quantity.ts';
-import type { RestoreSize } from './archiver-status.ts';
+import type { ArchiverStatus } from './archiver-status.ts';
+import { restoreTimeOf } from './estimate-restore-time.ts';
+import { MIN_INTERVAL, outlookOf } from './recovery-time-objective.ts';
 
-const MIN_INTERVAL = '1h';
 /**
  * A backup is due when data and log would take this fraction of the restore volume. A restore puts both on
  * one volume, so the backup should finish before they fill it.
@@ -35,13 +36,20 @@ export const restoreCapacityBytes = (mysql: Mysql): number =>
  * Returns the time from which log growth makes a backup due, in milliseconds since 1970, or undefined if it
  * makes none due.
  */
-export function growthBackupDueAt(mysql: Mysql, recovery: RestoreSize | undefined): number | undefined {
+export function growthBackupDueAt(
+  mysql: Mysql,
+  archive: Pick<ArchiverStatus, 'recovery' | 'gtids'>,
+  now: Date,
+): number | undefined {
+  const { recovery } = archive;
   const { enabled = true, minInterval = MIN_INTERVAL } = mysql.spec.backup?.onLogGrowth ?? {};
   const { lastSuccessfulBackup: good, lastFailedBackup: bad } = mysql.status?.backup ?? {};
   if (!enabled || !recovery || recovery.backup !== good?.name) return undefined;
   const { dataBytes, logBytes } = recovery;
   const volume = restoreCapacityBytes(mysql);
   const room = Math.max(volume * NEARLY_FULL - dataBytes, volume * MIN_LOG_FRACTION);
-  if (logBytes <= Math.min(dataBytes, room)) return undefined;
+  const time = restoreTimeOf(mysql.status?.backup ?? {}, archive);
+  const isDueForObjective = time && outlookOf(mysql.spec.backup, good, time, now)?.isBackupDue;
+  if (logBytes <= Math.min(dataBytes, room) && !isDueForObjective) return undefined;
   return Math.max(millisOf(good.time), millisOf(bad?.time)) + durationOf(minInterval);
 }

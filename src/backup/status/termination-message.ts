@@ -2,6 +2,7 @@
  * The result of a backup, verification or restore Job, which Kubernetes keeps as the container's termination
  * message. The reconciler reads it from the pod, and so never needs to access the bucket.
  */
+import type { RestoreTiming } from './estimate-restore-time.ts';
 import type { Difference, RowsEqualResult } from './row-comparison-result.ts';
 
 export interface BackupDone {
@@ -49,6 +50,8 @@ export interface Verified {
   readonly equal?: RowsEqualResult;
   /** The reason why the rows could not be compared. */
   readonly notCompared?: string;
+  /** How long the parts of the restore took. */
+  readonly timing?: RestoreTiming;
 }
 
 export type FailureReason = 'StoreRefused' | 'BackupFailed' | 'VerifyFailed' | 'RestoreFailed';

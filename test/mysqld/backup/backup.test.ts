@@ -99,7 +99,7 @@ describe('a backup', { skip: noMysqld || without('clone', '8.0.17') }, () => {
     const third = await volumeOn(old, 0);
     const tried = parseTerminationMessage(await runJob(third, weekly?.jobTemplate.spec, bucket.env));
     const { name, time } = made.backup;
-    assert.deepEqual(tried, { verified: { name, time } });
+    assert.partialDeepStrictEqual(tried, { verified: { name, time, timing: { logTransactions: 0 } } });
     for (const { folder } of [first, third]) assert.deepEqual(await readdir(join(folder, 'volume')), []);
 
     await old.remove(group);

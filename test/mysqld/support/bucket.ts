@@ -13,7 +13,7 @@ import { BinlogCatalogue } from '../../../src/backup/repository/binlog-catalogue
 import { keyFrom } from '../../../src/backup/repository/encryption.ts';
 import { parseTerminationMessage } from '../../../src/backup/status/termination-message.ts';
 import { storeFrom } from '../../../src/backup/store/from-env.ts';
-import { backupJob } from '../../../src/controller/features/backup/desired-cronjobs.ts';
+import { backupJob, verifyJob } from '../../../src/controller/features/backup/desired-cronjobs.ts';
 import { ADOPT_CONTAINER, restoreJob } from '../../../src/controller/features/backup/desired-restore.ts';
 import type { FakeStore } from '../../../src/dev/fakes/store/index.ts';
 import { aCluster } from '../../support/cluster.ts';
@@ -69,6 +69,13 @@ export class Bucket implements AsyncDisposable {
     return said;
   }
 
+  /** Returns the spec of the verification Job. */
+  verification(): JobSpec {
+    const backup = { store: this.#store };
+    const { spec } = verifyJob(aCluster({ backup }).observed().mysql, backup, IMAGE);
+    return spec?.jobTemplate.spec ?? assert.fail('no Job');
+  }
+
   /** Returns the spec of the restore Job for this request. */
   job(request: Requested): JobSpec {
     const restore = { store: this.#store, ...request };
@@ -101,9 +108,10 @@ export class Bucket implements AsyncDisposable {
 
   /**
    * Uploads the new part of the source's binlog to the bucket. `times` is the number of archivers that do so
-   * concurrently, and `others` are the remaining members of the source's group.
+   * concurrently, and `others` are the remaining members of the source's group. Returns the bytes of log
+   * that the first archiver has uploaded.
    */
-  async archive(source: Pod, times = 1, others: readonly Pod[] = []): Promise<void> {
+  async archive(source: Pod, times = 1, others: readonly Pod[] = []): Promise<number> {
     const { member, port } = source;
     const members = [member, ...others.map((pod) => pod.member)];
     const cluster = refOf(aCluster().observed().mysql);
@@ -125,9 +133,12 @@ export class Bucket implements AsyncDisposable {
         around: new Date(),
         mayLeaveGap: true,
       };
-      assert.ok((await ship(shipment, signal)).isDone);
+      const { isDone, bytes } = await ship(shipment, signal);
+      assert.ok(isDone);
+      return bytes;
     };
-    await Promise.all(Array.from({ length: times }, reconcile));
+    const [bytes = 0] = await Promise.all(Array.from({ length: times }, reconcile));
+    return bytes;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -5,7 +5,7 @@
  * timeline, because no restore could reach a later point without it. A backup is also taken after a missed
  * scheduled run (as during hibernation), after an upgrade to another MySQL series, when the last backup is
  * outdated, when the bucket has lost a part of it or of the log after it, and when the binary log has
- * outgrown the data.
+ * outgrown the data or the recovery time objective.
  */
 
 import type { CronJob, Job } from 'kubernetes-types/batch/v1.d.ts';
@@ -203,7 +203,7 @@ function outgrown(
   now: Date,
 ): Cause | undefined {
   const since =
-    archiverStatus?.recovery?.backup === name ? growthBackupDueAt(mysql, archiverStatus.recovery) : undefined;
+    archiverStatus?.recovery?.backup === name ? growthBackupDueAt(mysql, archiverStatus, now) : undefined;
   return since !== undefined && now.getTime() >= since ? { what: `log ${since}`, since } : undefined;
 }
 

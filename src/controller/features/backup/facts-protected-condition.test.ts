@@ -51,6 +51,31 @@ describe('a Mysql is protected', () => {
     assert.deepEqual(later, fresh);
   });
 
+  test("the status estimates the time of a restore, first at assumed rates and then at a verification's", () => {
+    const backup = { name: 'a', time: secondsAgo(HOUR), bytes: 1, seconds: 60, dataBytes: 80e9 };
+    const assumed = protection(NIGHTLY, [
+      { job: 'backup', ended: HOUR, outcome: { backup, first: backup.time } },
+    ]);
+    assert.deepEqual(assumed.status?.restoreEstimate, { seconds: 1_030, basis: 'Assumed' });
+
+    const timing = {
+      dataBytes: 80e9,
+      dataMillis: 2e6,
+      logBytes: 0,
+      logTransactions: 0,
+      logMillis: 0,
+      otherMillis: 5_000,
+    };
+    const outcome = { verified: { name: 'a', time: backup.time, timing } };
+    const { status } = protection(NIGHTLY, [{ job: 'verify', ended: 60, outcome }], assumed.status);
+    assert.deepEqual(status?.restoreEstimate, { seconds: 2_005, basis: 'Verification' });
+    assert.deepEqual(protection(NIGHTLY, [], status).status, status);
+
+    const strict = protection({ ...NIGHTLY, recoveryTimeObjective: '30m' }, [], status);
+    assert.match(strict.status?.restoreEstimate?.warning ?? '', /of 30m cannot be kept/);
+    assert.equal(protection(undefined, [], status).status?.restoreEstimate, undefined);
+  });
+
   test('the Protected condition is True when a successful backup follows a failed one', () => {
     const { holds, status } = protection(NIGHTLY, [
       { job: 'backup', ended: 2 * HOUR, outcome: refused },

@@ -7,6 +7,9 @@
 import type { Mysql } from '../../../api/mysql.ts';
 import type { ProtectionReason } from '../../../api/reasons.ts';
 import { millisOf, timestamp } from '../../../api/timestamp.ts';
+import { timingAfter } from '../../../backup/status/estimate-restore-time.ts';
+import { restoreEstimateOf } from '../../../backup/status/reported-restore-estimate.ts';
+import type { Verified } from '../../../backup/status/termination-message.ts';
 import { NOT_CONFIGURED } from '../../desired/owned-objects-table.ts';
 import { type JobRun, jobOutcomeOfPod } from '../../facts/finished-job-outcomes.ts';
 import { sentence } from '../../facts/format-sentence.ts';
@@ -70,10 +73,17 @@ export function protectionOf(
   const next =
     mysql.spec.size > 0 && children.backupJob ? nextBackupDeadline(backup.schedule, good, since) : undefined;
   const due = deadlineWithSleep(mysql, observed.sleepRecord, good, next);
+  const restoreEstimate = restoreEstimateOf(
+    backup,
+    forCurrentDestination(mysql, reported),
+    archive?.archiverStatus,
+    observed.at,
+  );
   const status = {
     ...withOldestBackup(ofRuns, archive),
     ...(good && { lastSuccessfulBackup: withVersion(good, observed, archive?.archiverStatus) }),
     ...replaySettingsStatus(observed),
+    ...(restoreEstimate && { restoreEstimate }),
     ...(due ? { due: timestamp(due) } : {}),
     ...(archive ? archiveStatus(archive, reported, observed.at) : {}),
   };
@@ -218,7 +228,7 @@ function withRun(status: BackupStatus, { outcome, endedAt, place }: JobRun): Bac
     };
   }
   if ('verified' in outcome)
-    return { ...seen, lastVerified: { name: outcome.verified.name, time, ...(place && { place }) } };
+    return withVerification(seen, outcome.verified, { time, ...(place && { place }) });
   if ('restored' in outcome) return status;
   const { reason, message } = outcome.failed;
   const failure = { time, reason, message: message.slice(0, MAX_MESSAGE_CHARS), ...(place && { place }) };
@@ -226,6 +236,16 @@ function withRun(status: BackupStatus, { outcome, endedAt, place }: JobRun): Bac
     ? { ...seen, lastFailedVerification: failure }
     : { ...seen, lastFailedBackup: failure };
 }
+
+const withVerification = (
+  status: BackupStatus,
+  { name, timing }: Verified,
+  run: { readonly time: string; readonly place?: string },
+): BackupStatus => ({
+  ...status,
+  lastVerified: { name, ...run },
+  ...(timing && { restoreTiming: timingAfter(timing, status.restoreTiming) }),
+});
 
 /** The maximum length of a Job's error or warning in the status. */
 const MAX_MESSAGE_CHARS = 1_000;
@@ -243,6 +263,7 @@ function withoutAssessment(status: BackupStatus): BackupStatus {
     continuousSince: _since,
     lastRecoverabilityPoint: _last,
     behindSince: _behind,
+    restoreEstimate: _estimate,
     ...ofRuns
   } = status;
   return ofRuns;

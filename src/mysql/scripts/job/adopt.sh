@@ -67,7 +67,9 @@ new_mark() {
 [[ $ADOPT = @(verify|compare) ]] || makes_keys=yes
 start_private "$COPY"
 promised=$(quoted "$(<"$JOB/promised")")
+began=$SECONDS
 replay "$promised"
+replayed=$((SECONDS - began))
 own "SELECT GTID_SUBTRACT($promised, @@gtid_executed)"; lacks=$answer
 own "SELECT GTID_SUBTRACT(@@gtid_executed, $promised)"; more=$answer
 [ -z "$lacks$more" ] || give_up "these are not the promised transactions: '$lacks' are missing, and '$more' were not expected"
@@ -103,7 +105,11 @@ if [ "$ADOPT" = prepare ]; then
   own "$FULL_TEXT_QUERY"; own "$answer" --skip-raw -fn
   lines "$answer" >"$JOB/fts.tables"
 fi
+began=$SECONDS
 stop_private
+# Record the seconds of the replay and of the whole script (src/backup/restore/measure-timing.ts). The
+# shutdown belongs to the replay, because it writes the pages that the replay has changed.
+echo "$((replayed + SECONDS - began)) $SECONDS" >"$JOB/adopt-seconds"
 
 if [[ $ADOPT = @(verify|compare) ]]; then
   # With ADOPT=compare, keep the copy, because `backup compare` reads it next.

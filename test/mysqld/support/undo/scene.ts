@@ -51,7 +51,7 @@ export class Scene implements AsyncDisposable {
     await this.bucket.backUp(...this.members);
   }
 
-  archive(): Promise<void> {
+  archive(): Promise<unknown> {
     return this.bucket.archive(
       this.primary,
       1,

@@ -3,6 +3,14 @@ import type { Guard } from './guard.ts';
 
 export const backups: readonly Guard[] = [
   {
+    name: 'objective-within-reach',
+    against: 'a recovery time objective that no backup can keep starts one backup after another',
+    file: 'src/backup/status/recovery-time-objective.ts',
+    find: 'growth * (earliest + good.seconds) > budget',
+    replace: 'false',
+    killers: ['src/backup/status/recovery-time-objective.test.ts'],
+  },
+  {
     name: 'restore-into-empty',
     against: 'a restore writes over the data of an earlier Mysql of the same name',
     file: 'src/controller/features/backup/facts-restore.ts',
