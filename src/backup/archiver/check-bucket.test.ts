@@ -13,7 +13,7 @@ import { newName } from '../repository/backup-object-names.ts';
 import { BinlogCatalogue } from '../repository/binlog-catalogue.ts';
 import { newSegmentName } from '../repository/binlog-object-names.ts';
 import type { Store } from '../store/store.ts';
-import { checkBucket, type Findings } from './check-bucket.ts';
+import { checkBucket, type Findings, findingsWith } from './check-bucket.ts';
 
 const { signal } = new AbortController();
 const REF = { namespace: 'shop', name: 'db' };
@@ -201,8 +201,12 @@ test("the archiver's bucket check reads a long binlog archive once, and then nee
   const bucket = new Bucket();
   await bucket.backUp();
   const [oldest = assert.fail()] = await bucket.archive(2_010);
-  assert.deepEqual([await bucket.check(), await bucket.check()], ['unfinished', 'whole']);
+  assert.equal(await bucket.check(), 'unfinished');
+  await bucket.archive(1);
+  bucket.findings = findingsWith(bucket.findings, 10);
+  assert.equal(await bucket.check(), 'whole');
   const { findings } = bucket;
+  assert.equal(findings.recovery?.logBytes, 2_011 * 10);
   await bucket.check();
   assert.deepEqual([bucket.requests, bucket.findings], [['list'], findings]);
 

@@ -8,7 +8,7 @@ import { Permanent } from '../../errors.ts';
 import type { Catalogue } from '../repository/backup-catalogue.ts';
 import { segmentStartTimeMs } from '../repository/binlog-object-names.ts';
 import { MAX_BACKUP_DURATION_MS, type Manifest } from '../repository/manifest.ts';
-import type { ArchiverStatus, BucketCheck } from '../status/archiver-status.ts';
+import type { ArchiverStatus, BucketCheck, RestoreSize } from '../status/archiver-status.ts';
 import { type ArchiveEnd, checkSegments } from './check-segments.ts';
 import type { ArchiveContext } from './resume-points.ts';
 
@@ -34,9 +34,14 @@ const SEGMENTS_PER_PAGE = 500;
 /** The interval at which more segments than that are checked while clients write, in milliseconds. */
 const LONG_LISTING_EVERY_MS = 900_000;
 
-/** Returns the previous findings, with `bytes` of new binary log added to the size of a restore. */
+/**
+ * Returns the previous findings, with `bytes` of new binary log added to the size of a restore. An unfinished
+ * check counts them itself.
+ */
 export const findingsWith = ({ recovery, missingBackup, checked }: Findings, bytes: number): Findings => ({
-  ...(recovery && { recovery: { ...recovery, logBytes: recovery.logBytes + bytes } }),
+  ...(recovery && {
+    recovery: { ...recovery, logBytes: recovery.logBytes + (recovery.isPartial ? 0 : bytes) },
+  }),
   ...(missingBackup && { missingBackup }),
   ...(checked && { checked }),
 });
@@ -62,13 +67,9 @@ export async function checkBucket(request: CheckRequest, signal: AbortSignal): P
   const { is, segments, logBytes } = known?.hasGap
     ? ({ is: 'gap', segments: undefined, logBytes: 0 } as const)
     : await checkSegments(manifest, end, known?.segments, log, signal);
-  const { server, dataBytes } = manifest;
   return {
     findings: {
-      recovery:
-        before.recovery?.backup === backup
-          ? before.recovery
-          : { backup, server: server.slice(0, 100), dataBytes, logBytes },
+      recovery: restoreSize(manifest, before.recovery, logBytes, is === 'unfinished'),
       checked: {
         ...checked,
         ...(segments && { segments }),
@@ -78,6 +79,19 @@ export async function checkBucket(request: CheckRequest, signal: AbortSignal): P
     },
     isUnfinished: is === 'unfinished',
   };
+}
+
+/** Returns the size of a restore, given the `logBytes` of the segments whose indexes this check has read. */
+function restoreSize(
+  { name: backup, server, dataBytes }: Manifest,
+  before: RestoreSize | undefined,
+  logBytes: number,
+  isPartial: boolean,
+): RestoreSize {
+  const known = before?.backup === backup ? before : undefined;
+  if (known && !known.isPartial) return known;
+  const sizes = { dataBytes, logBytes: (known?.logBytes ?? 0) + logBytes };
+  return { backup, server: server.slice(0, 100), ...sizes, ...(isPartial && { isPartial }) };
 }
 
 /**

@@ -16,6 +16,8 @@ export interface RestoreSize {
   readonly server: string;
   readonly dataBytes: number;
   readonly logBytes: number;
+  /** Set while the check of a long archive is unfinished, and has yet to count the rest of `logBytes`. */
+  readonly isPartial?: true;
 }
 
 /** A summary of the consecutive binlog segments that a check has found to continue the last backup. */
