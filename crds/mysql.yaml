@@ -1000,6 +1000,12 @@ spec:
                       type: string
                       maxLength: 253
                       description: Name of the pods' PriorityClass.
+                    terminationGracePeriodSeconds:
+                      type: integer
+                      format: int32
+                      minimum: 120
+                      maximum: 86400
+                      description: 'How long a member may take to shut down in a drain, a scale-down or a hibernation. Default: 32 for each GiB of the memory limit, and at least 120.'
                     imagePullSecrets:
                       type: array
                       maxItems: 1000
@@ -1130,6 +1136,21 @@ spec:
                       lagSeconds: { type: integer, format: int64, description: 'For how long the oldest transaction that this secondary has not applied has been waiting. Rounded down to 5, 10, 30, 60, 120, 300, 600, 1800 or whole hours. Absent below 5.' }
                       lagging: { type: boolean, description: True if the member's lag exceeds `spec.replication.maxLagSeconds`. It is then out of the read Service while another secondary serves. }
                       disk: { type: string, description: "Stalled while the member's volume hangs, Slow while a sync takes over 100 ms, and Recovered for the rest of the hour after the member has left its group for a hang. Absent otherwise." }
+                      catchUp:
+                        type: object
+                        description: Present while the member catches up outside the group, where it has no vote. The figures are sampled at most every 30 s.
+                        required: [since, time, missing, missingAtStart, applied]
+                        properties:
+                          since: { type: string, format: date-time, description: When the catch-up began. }
+                          time: { type: string, format: date-time, description: When the last sample was taken. }
+                          missing: { type: integer, format: int64, description: The number of the group's transactions that the member lacks. }
+                          missingAtStart: { type: integer, format: int64, description: The number that it lacked when the catch-up began. }
+                          applied: { type: integer, format: int64, description: Internal. The number of all transactions that the member has. }
+                          interrupted: { type: boolean, description: "True if the catch-up has stopped, as after a restart. The other members keep their binary logs for another hour." }
+                          appliedPerMinute: { type: integer, format: int64, description: The rate at which the member applied transactions between the last two samples. }
+                          writtenPerMinute: { type: integer, format: int64, description: The rate at which the group committed transactions between the last two samples. }
+                      cloned: { type: boolean, description: True from the start of a clone into the member until it is ONLINE. A slow catch-up causes no second clone meanwhile. }
+                      warmUpPercent: { type: integer, format: int32, description: "How much of its buffer pool the member has loaded since its start, in steps of 10. Absent once it is warm, and at the latest after an hour." }
                       blockersEndedAt: { type: string, format: date-time, description: When the member's agent last ended sessions that blocked replication. An Event names them. }
                       agentFailure: { type: string, description: Why the member's agent is failing. The MySQL server may still be serving. }
                       awaitsRestart:

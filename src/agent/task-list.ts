@@ -6,6 +6,8 @@ import { rotationPort } from './adapters/accounts/password-rotation.ts';
 import { userPasswordsPort } from './adapters/accounts/read-and-try-user-passwords.ts';
 import { reservedConnectionPort } from './adapters/adjust-max-connections.ts';
 import { applierPort } from './adapters/applier-backlog-and-blockers.ts';
+import { bufferPoolPort } from './adapters/buffer-pool.ts';
+import { catchUpPort } from './adapters/catch-up-channel.ts';
 import { timeZonesPort } from './adapters/check-time-zones-loaded.ts';
 import { sessionsPort } from './adapters/close-sessions.ts';
 import { configPort, settingsPort } from './adapters/config/option-files-and-variables.ts';
@@ -22,6 +24,7 @@ import { idlePort } from './adapters/idle-detection.ts';
 import { initSqlPort } from './adapters/init-sql/run-files-and-record-progress.ts';
 import { offlineModePort } from './adapters/leave-offline-mode.ts';
 import { tenantsPort } from './adapters/legacy/lock-tenant-accounts-on-follower.ts';
+import { cloneThresholdPort } from './adapters/legacy/reset-clone-threshold.ts';
 import {
   awaitingRestartPort,
   transactionLimitPort,
@@ -71,11 +74,14 @@ import { findingCutLinks } from './tasks/find-cut-links.ts';
 import { schedulingReplicationChecks } from './tasks/follow/schedule-replication-checks.ts';
 import { watchingIdle } from './tasks/idle-detection.ts';
 import { runningInitSql } from './tasks/init-sql/schedule-and-report.ts';
+import { keepingBufferPoolWarm } from './tasks/keep-buffer-pool-warm.ts';
 import { reservingConnection } from './tasks/keep-one-connection-free.ts';
 import { limitingTransactions } from './tasks/legacy/fit-transaction-limit-to-memory.ts';
 import { lockingTenants } from './tasks/legacy/lock-tenant-accounts-on-follower.ts';
 import { reportingAwaitedRestart } from './tasks/legacy/report-settings-awaiting-restart.ts';
+import { resettingCloneThreshold } from './tasks/legacy/reset-clone-threshold.ts';
 import { aligningPeers } from './tasks/legacy/sync-time-zones-and-function-trust.ts';
+import { limitingCatchUpRelayLog } from './tasks/limit-catch-up-relay-log.ts';
 import { pacing } from './tasks/loop-pacing.ts';
 import { notifying } from './tasks/notify-reconciler.ts';
 import { testingPeerReachability } from './tasks/peer-reachability.ts';
@@ -139,11 +145,13 @@ export function agentTasksOf(context: Context, publisher: Publisher, pod: PodCon
     settings: watchingSettings(context, settingsPort(pod, statements)),
     ...(pod.env.INIT_SQL_KIND && { initSql: skipDuringTakeover(runningInitSql(context, initSqlPort(pod))) }),
     probeState: writingProbeState(pod),
+    bufferPool: keepingBufferPoolWarm(context, bufferPoolPort(pod)),
     applier: watchingApplier(context, applierPort(pod)),
     sessions: sessions.task,
     handover: handover.task,
     staleReaders: closingStaleReaders(context, staleReadersPort(pod)),
     storage: managingStorage(context, storagePort(pod), progress, storageTiming(pod)),
+    catchUp: limitingCatchUpRelayLog(context, catchUpPort(pod)),
     queryLogs: rotatingQueryLogs(context, queryLogsPort(pod)),
     archive: callingArchiver(context, archivePort(pod), progress, archiveTiming(pod)),
     writable: checkingWritable(context, { ...writable, probeVolume: testWrites.run }),
@@ -163,6 +171,7 @@ export function agentTasksOf(context: Context, publisher: Publisher, pod: PodCon
     foreignKeys: skipDuringTakeover(reportingForeignKeys(context, foreignKeysPort(pod), findings)),
     components: skipDuringTakeover(reportingComponents(context, componentsPort(pod))),
     transactionLimit: skipDuringTakeover(limitingTransactions(context, transactionLimitPort(pod))),
+    cloneThreshold: skipDuringTakeover(resettingCloneThreshold(cloneThresholdPort(pod))),
     awaitsRestart: skipDuringTakeover(reportingAwaitedRestart(context, awaitingRestartPort(pod))),
     signs: evidence.task,
     comparison: skipDuringTakeover(comparingMembers(context, memberComparisonPort(pod))),

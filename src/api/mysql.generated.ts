@@ -1130,6 +1130,10 @@ topologySpreadConstraints?: {
  */
 priorityClassName?: string
 /**
+ * How long a member may take to shut down in a drain, a scale-down or a hibernation. Default: 32 for each GiB of the memory limit, and at least 120.
+ */
+terminationGracePeriodSeconds?: number
+/**
  * Secrets with registry credentials.
  * 
  * @maxItems 1000
@@ -1281,6 +1285,51 @@ lagging?: boolean
  * Stalled while the member's volume hangs, Slow while a sync takes over 100 ms, and Recovered for the rest of the hour after the member has left its group for a hang. Absent otherwise.
  */
 disk?: string
+/**
+ * Present while the member catches up outside the group, where it has no vote. The figures are sampled at most every 30 s.
+ */
+catchUp?: {
+/**
+ * When the catch-up began.
+ */
+since: string
+/**
+ * When the last sample was taken.
+ */
+time: string
+/**
+ * The number of the group's transactions that the member lacks.
+ */
+missing: number
+/**
+ * The number that it lacked when the catch-up began.
+ */
+missingAtStart: number
+/**
+ * Internal. The number of all transactions that the member has.
+ */
+applied: number
+/**
+ * True if the catch-up has stopped, as after a restart. The other members keep their binary logs for another hour.
+ */
+interrupted?: boolean
+/**
+ * The rate at which the member applied transactions between the last two samples.
+ */
+appliedPerMinute?: number
+/**
+ * The rate at which the group committed transactions between the last two samples.
+ */
+writtenPerMinute?: number
+}
+/**
+ * True from the start of a clone into the member until it is ONLINE. A slow catch-up causes no second clone meanwhile.
+ */
+cloned?: boolean
+/**
+ * How much of its buffer pool the member has loaded since its start, in steps of 10. Absent once it is warm, and at the latest after an hour.
+ */
+warmUpPercent?: number
 /**
  * When the member's agent last ended sessions that blocked replication. An Event names them.
  */

@@ -62,7 +62,7 @@ export const WAITS: Readonly<Record<State, Wait | undefined>> = {
   NetworkDegraded: { names: 'the members that cannot reach each other' },
   Joining: {
     names: 'the members and their last errors',
-    progress: 'percent of a clone; transactions left to apply',
+    progress: 'percent of a clone, or transactions left to apply; the time left',
   },
   Initializing: { names: 'the file, and sessions that take over 10 s', progress: 'file by file' },
   ScalingDown: FOR_SESSIONS,

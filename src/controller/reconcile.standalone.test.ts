@@ -35,7 +35,7 @@ test('a standalone member scales up to a group without a lost write or a reporte
     writes(stage);
     states.push((await stage.reconcile()).state);
     const servers = stage.cluster.model.clusterOf(REF.namespace, REF.name);
-    assert.ok(servers.filter(({ state }) => state === 'RECOVERING').length <= 1, 'one clone at a time');
+    assert.ok(servers.filter(({ cloning }) => cloning).length <= 1, 'one clone at a time');
     stage.advance(500);
   }
   assert.equal(stage.live('Mysql').status.nodes.length, 3);

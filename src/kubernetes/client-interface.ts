@@ -197,9 +197,9 @@ export interface Cluster {
 
   /**
    * Deletes an object and its dependents, with the uid and resourceVersion as preconditions. It succeeds if
-   * the object is already gone.
+   * the object is already gone. `gracePeriodSeconds` replaces the grace period of a pod.
    */
-  delete(live: Identity, signal: AbortSignal): Promise<void>;
+  delete(live: Identity, signal: AbortSignal, gracePeriodSeconds?: number): Promise<void>;
 
   /** Records an Event. Throws like the other methods; the caller decides whether the failure matters. */
   announce(announcement: EventToRecord, signal: AbortSignal): Promise<void>;

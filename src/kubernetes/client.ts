@@ -222,13 +222,14 @@ export class KubernetesClient implements Cluster {
     await this.#guarded(live, { method: 'PATCH', path, query, body, contentType }, signal);
   }
 
-  async delete(live: Identity, signal: AbortSignal): Promise<void> {
+  async delete(live: Identity, signal: AbortSignal, gracePeriodSeconds?: number): Promise<void> {
     const { uid, resourceVersion } = live;
     const body = {
       apiVersion: 'v1',
       kind: 'DeleteOptions',
       preconditions: { uid, resourceVersion },
       propagationPolicy: 'Background',
+      ...(gracePeriodSeconds && { gracePeriodSeconds }),
     };
     try {
       await this.#send(

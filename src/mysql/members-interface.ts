@@ -46,6 +46,29 @@ export interface Member {
    * pool, and lets it serve until that has finished, so the command may have to be repeated.
    */
   readonly isGrowingIntoGroup?: true;
+  /** How `join` gets this member what it lacks before it enters the group. Without it, it enters at once. */
+  readonly recovery?: Recovery;
+}
+
+export interface Recovery {
+  /**
+   * `clone` replaces the member's data, after which it restarts and needs another `join`. `catchUp`
+   * replicates from the donor, and `join` must be repeated until the member is near enough to enter the
+   * group.
+   */
+  readonly by: 'clone' | 'catchUp';
+  /** The names of the seeds to use, with the preferred one first. */
+  readonly donors: readonly string[];
+}
+
+/** The replication channel of a member that catches up outside its group. */
+export interface CatchUpChannel {
+  /** The donor's server_uuid, or '' until the channel has connected. */
+  readonly donor: string;
+  /** The transactions that the channel has received. */
+  readonly received: string;
+  readonly isReceiving: boolean;
+  readonly isApplying: boolean;
 }
 
 /** The credentials for connecting to one Mysql's members, from its Secrets. They must never be logged. */
@@ -150,6 +173,14 @@ export interface SuccessfulReport {
   readonly cloning: boolean;
   /** The percentage of the data that the running clone has copied. */
   readonly clonedPercent?: number;
+  /** The time that the rest of the running clone takes at its speed so far. */
+  readonly cloneSecondsLeft?: number;
+  /** The host or address from which the running clone copies. */
+  readonly cloneDonor?: string;
+  /** Set while the member catches up outside the group. */
+  readonly catchUp?: CatchUpChannel;
+  /** True if the member is RECOVERING after MySQL's auto-rejoin, rather than after a command to join. */
+  readonly hasRejoinedByItself?: true;
   /**
    * True if the last clone dropped the member's data and did not complete. The data is then unusable,
    * whatever the GTID sets say.
@@ -532,8 +563,8 @@ export interface Members {
   bootstrap(member: Member, access: Access, data: BootstrapOptions, signal: AbortSignal): Promise<void>;
 
   /**
-   * Starts replication on this member, so that it joins the others. The server chooses between recovery by
-   * binary log and a clone.
+   * Starts replication on this member, so that it joins the others. With `Member.recovery`, it first gets
+   * what it lacks outside the group.
    */
   join(member: Member, access: Access, seeds: readonly Member[], signal: AbortSignal): Promise<void>;
 
@@ -541,8 +572,8 @@ export interface Members {
   rebuild(member: Member, access: Access, donor: Member, signal: AbortSignal): Promise<void>;
 
   /**
-   * Stops Group Replication or standalone mode on this member. The server keeps running with super_read_only
-   * on.
+   * Stops Group Replication, a catch-up or standalone mode on this member. The server keeps running with
+   * super_read_only on.
    */
   leave(member: Member, access: Access, signal: AbortSignal): Promise<void>;
 

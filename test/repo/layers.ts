@@ -95,6 +95,7 @@ export const PURE = [
 export function layerOf(path: string): string {
   // In src/controller, a legacy/ subfolder has the same import rules as its parent folder.
   if (/^controller\/.*\/legacy\//.test(path)) return layerOf(path.replace('/legacy/', '/'));
-  const [, stage] = /^controller\/features\/\w+\/(desired|observe|facts|decide|report)[-.]/.exec(path) ?? [];
+  const [, stage] =
+    /^controller\/features\/[\w-]+\/(desired|observe|facts|decide|report)[-.]/.exec(path) ?? [];
   return stage ? `controller/${stage}` : dirname(path);
 }

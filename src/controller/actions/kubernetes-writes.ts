@@ -23,7 +23,7 @@ interface Writes {
     readonly optional?: true;
   };
   readonly create: { readonly kind: Kind; readonly object: Named<Kinds[Kind]> };
-  readonly delete: { readonly target: Identity };
+  readonly delete: { readonly target: Identity; readonly gracePeriodSeconds?: number };
   /** Sets labels. A null value removes the label. */
   readonly relabel: { readonly target: Identity; readonly labels: NonNullable<MetadataPatch['labels']> };
   /**
@@ -77,8 +77,8 @@ const WRITES: { readonly [D in keyof Writes]: Definition<WriteOf<D>> } = {
   delete: {
     disruptive: true,
     dependsOnRevision: true,
-    async execute({ target }, cluster, signal) {
-      await cluster.delete(target, signal);
+    async execute({ target, gracePeriodSeconds }, cluster, signal) {
+      await cluster.delete(target, signal, gracePeriodSeconds);
       return true;
     },
   },

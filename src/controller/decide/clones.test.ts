@@ -28,7 +28,7 @@ describe('members that need a clone', () => {
     assert.deepEqual(stepsOf(behind), ['join db-1 to db-0']);
   });
 
-  test('members join one at a time when they are so far behind that MySQL will clone them, even though the binary logs have all the missing transactions', () => {
+  test('empty members are cloned one at a time when the history is long, even though the binary logs have all the missing transactions', () => {
     const large = restored().inView('v', [0], { primary: 0, executed: gtids('1-100000') });
     assert.deepEqual(stepsOf(large), ['join db-1 to db-0']);
   });

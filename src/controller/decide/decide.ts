@@ -18,6 +18,7 @@ import { foreignKeyWarnings } from '../features/keys/decide-warnings.ts';
 import { lagMessage } from '../features/lag/decide.ts';
 import { cutLinksMessage } from '../features/links/decide.ts';
 import { digestWarnings, memoryTableWarnings } from '../features/unlogged/decide.ts';
+import { warmUpMessage } from '../features/warm-up/decide.ts';
 import { resumeWrites, retainedShutdownRecord } from './archive-before-shutdown.ts';
 import {
   copyUsedRequests,
@@ -103,6 +104,7 @@ export function decide(facts: Facts, settings: DesiredSettings): Decision {
     cutLinksMessage(facts),
     slowVolumesMessage(facts),
     lagMessage(facts),
+    warmUpMessage(facts),
     waitingRolloutMessage(conclusion, facts),
   ].filter((sentence) => !message.includes(sentence));
   return {

@@ -10,6 +10,7 @@ import type { State } from '../../api/reasons.ts';
 import { firstTimeline, newTimeline, timelineOf, UNMARKED } from '../../mysql/group/timeline-marker-gtids.ts';
 import { contains, formatGtidSet, type GtidSet, parseGtidSet, subtract } from '../../mysql/gtid.ts';
 import type { StartKind } from '../../mysql/members-interface.ts';
+import { isCloneOfNoConcern } from '../facts/clones-in-progress.ts';
 import { type Facts, newBootstrapRecord } from '../facts/facts.ts';
 import { isInJoinBackoff, isRepeatedlyRefused } from '../facts/join-backoff.ts';
 import type { RespondingMember } from '../facts/member-view.ts';
@@ -49,8 +50,9 @@ export const busyMembers: Rule = (facts) => {
   if (!facts.bootstrapPlan) return undefined;
   // Do not wait for a terminating member that does not respond, once the user has accepted its loss.
   const busy = facts.members.filter(
-    ({ name, deleting, report }) =>
-      report?.cloning || (deleting && (report || !facts.acceptedLosses.has(name))),
+    (view) =>
+      (view.report?.cloning && !isCloneOfNoConcern(view, facts)) ||
+      (view.deleting && (view.report || !facts.acceptedLosses.has(view.name))),
   );
   const cloning = busy.filter(({ report }) => report?.cloning);
   const cause =

@@ -104,7 +104,9 @@ export const joining: Rule = ({ group, staying, primary, follow }) => {
       message: `${message} The primary first finishes the transactions that it applies in parallel.`,
       transitional: true,
     };
-  const refused = absent.every(({ inGroup, report }) => !inGroup && isRepeatedlyRefused(report));
+  const refused = absent.every(
+    ({ inGroup, report }) => !inGroup && !report?.cloning && isRepeatedlyRefused(report),
+  );
   return refused && primary
     ? { state: 'Joining', message: `${message} Retrying every few minutes.`, transitional: false }
     : { state: 'Joining', message, transitional: true };

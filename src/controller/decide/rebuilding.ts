@@ -112,7 +112,7 @@ function isReturning(view: MemberView, facts: Facts): boolean {
   const { name, steady, state, report } = view;
   const last = lastRebuild(facts, name);
   if (!last || steady) return false;
-  if (report?.cloning) return true;
+  if (report?.cloning || report?.catchUp) return true;
   const isRecent = facts.at.getTime() - rebuildEndTime(last, view) < REJOIN_TIMEOUT_MS;
   return !report?.applierError && (isRecent || state === 'RECOVERING');
 }

@@ -189,6 +189,7 @@ describe('a rollout', () => {
     assert.deepEqual(action, {
       do: 'delete',
       target: { kind: 'Pod', namespace: 'shop', name: 'db-2', uid: 'pod-2-uid', resourceVersion: '5' },
+      gracePeriodSeconds: 120,
     });
   });
 });

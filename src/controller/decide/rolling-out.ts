@@ -5,12 +5,14 @@ import { isDiskBlocker } from '../../mysql/agent-protocol/write-blocker-reasons.
 import { supportsSetAsPrimary } from '../../mysql/dialect-for-version.ts';
 import { isAppliedFrom } from '../desired/detect-object-drift.ts';
 import { hasCurrentPodFields } from '../desired/equivalent-pod-revisions.ts';
+import { rolloutGracePeriodOf } from '../desired/shutdown-time.ts';
 import { agentImageFor, statefulSet } from '../desired/statefulset.ts';
 import type { Facts } from '../facts/facts.ts';
 import { isServing, type MemberView } from '../facts/member-view.ts';
 import { hasIllVolume } from '../features/disk/decide.ts';
 import { freshestOf } from '../features/lag/decide.ts';
 import { reachesOnlySome } from '../features/links/facts.ts';
+import { isWarming } from '../features/warm-up/facts.ts';
 import type { Conclusion, Rule } from './rule-types.ts';
 import { canSwitchTo, switchTo } from './switching-over.ts';
 import { UNKNOWN_AGENT_IMAGE } from './waiting-for-pods.ts';
@@ -62,6 +64,10 @@ export const rollingOut: Rule = (facts) => {
   // be left. A later rule reports the cause.
   if (facts.staying.some((view) => view !== (secondary ?? primary) && hasIllVolume(view, facts)))
     return undefined;
+  // Wait while a remaining secondary loads its buffer pool, because it would get the reads or the primary
+  // role. `awaitingWarmPool` reports that.
+  if (facts.staying.some((view) => view !== secondary && view !== primary && isWarming(view)))
+    return undefined;
   if (secondary) return replaceMemberPod(secondary, `is outdated: replacing it (${outdated.length} to go)`);
   // Do not replace the primary while another member has a full or failing volume, because that member could
   // become the next primary. The rule `storageDegraded` reports the cause.
@@ -104,7 +110,9 @@ export function replaceMemberPod({ name, pod }: MemberView, why: string): Conclu
     state: 'RollingOut',
     message: `${name} ${why}.`,
     transitional: true,
-    actions: pod ? [{ do: 'delete', target: identityOf('Pod', pod) }] : [],
+    actions: pod
+      ? [{ do: 'delete', target: identityOf('Pod', pod), gracePeriodSeconds: rolloutGracePeriodOf(pod) }]
+      : [],
   };
 }
 

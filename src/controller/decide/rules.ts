@@ -5,6 +5,7 @@
 
 import { failingAgents } from '../features/agent/decide-agent-failing-state.ts';
 import { restoring } from '../features/backup/decide-restoring.ts';
+import { cloningSlowJoiner, endingAutoRejoin, stoppingCatchUps } from '../features/catch-up/decide.ts';
 import { holdingWhileRowsDiffer, reportingAcceptedDifferences } from '../features/comparison/decide.ts';
 import { awaitingRecoveredPrimary } from '../features/disk/decide.ts';
 import { leavingSlowPrimary, slowVolumes } from '../features/disk/decide-slow-primary.ts';
@@ -18,6 +19,7 @@ import {
   onceEvidenceIsRead,
   reportingAcceptedUnloggedWrites,
 } from '../features/unlogged/decide.ts';
+import { awaitingWarmPool } from '../features/warm-up/decide.ts';
 import { awaitingConfigValidation } from './await-config-validation.ts';
 import { fencing } from './enforce-read-only.ts';
 import { errant } from './errant-transactions.ts';
@@ -71,6 +73,7 @@ const outage: readonly Rule[] = [
   restartingHung,
   awaitingUnresponsiveMembers,
   busyMembers,
+  stoppingCatchUps,
   lostWrites,
   noBootstrapCandidate,
   divergedMembers,
@@ -147,8 +150,10 @@ export const rules: readonly Rule[] = [
   notBootstrapped,
   // Wait for unresponsive members, which may have the latest writes. Later, explain how to accept their loss.
   awaitingUnresponsiveMembers,
-  // Wait until no member is being cloned or deleted.
+  // Wait for deletions, and for clones on which the choice of the bootstrap member may depend.
   busyMembers,
+  // Keep a member that catches up from applying transactions that the new group may lack.
+  stoppingCatchUps,
   // If Velero has restored only empty volumes, let the user decide how to continue.
   restoredEmpty,
   // If the volumes with the latest writes are gone, let the user decide how to continue.
@@ -197,6 +202,10 @@ export const rules: readonly Rule[] = [
   networkDegraded,
   // If new members have no clone donor of their MySQL version, upgrade an existing member.
   upgradingDonor,
+  // If a member has rejoined by itself and is far behind, let it catch up outside the group.
+  endingAutoRejoin,
+  // If a clone is clearly faster than the rest of a member's catch-up, clone it.
+  cloningSlowJoiner,
   // Wait for the members that are joining the group.
   joining,
 
@@ -252,6 +261,8 @@ export const rules: readonly Rule[] = [
   reportingAcceptedDifferences,
   // Report an agent that crashes, hangs or whose image cannot be pulled, with the remedy.
   failingAgents,
+  // Report a rollout or a switchover that waits until a member has loaded its buffer pool.
+  awaitingWarmPool,
   // For a follower, report the state of replication, or what its promotion waits for.
   following,
   // Report slow volumes, and why a primary with one stays.

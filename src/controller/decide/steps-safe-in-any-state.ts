@@ -25,7 +25,7 @@ import { isCloneUnderWay, joinsByClone } from '../facts/clones-in-progress.ts';
 import type { Facts } from '../facts/facts.ts';
 import { runningPods } from '../facts/finished-job-outcomes.ts';
 import { isInJoinBackoff, isStuckApplying } from '../facts/join-backoff.ts';
-import { isErrant, type MemberView } from '../facts/member-view.ts';
+import { isErrant, isResponding, type MemberView } from '../facts/member-view.ts';
 import { stuckPodOf } from '../facts/pending-jobs.ts';
 import { mustPostponePodCreation } from '../facts/postpone-pod-creation.ts';
 import { declaredLostNames } from '../facts/volume-claims-and-lost-members.ts';
@@ -37,6 +37,7 @@ import {
   isPremature,
 } from '../features/backup/desired-automatic-backup-triggers.ts';
 import { verificationDue } from '../features/backup/desired-recheck-after-mismatch.ts';
+import { joinerOf } from '../features/catch-up/decide-recovery.ts';
 import { annotateFollowSettings } from '../features/follow/decide.ts';
 import { readersOf } from '../features/lag/decide.ts';
 import { reachesOnlySome } from '../features/links/facts.ts';
@@ -229,10 +230,9 @@ const join: Step = (facts, { isRebuilding }) => {
   const seeds = online.flatMap((view) => view.member ?? []);
   if (seeds.length === 0) return [];
   if (facts.follow?.holdsJoins) return [];
-  const joiners = staying.filter((view) => {
+  const joiners = staying.filter(isResponding).filter((view) => {
     const { report } = view;
     return (
-      report &&
       !view.listed &&
       !view.deleting &&
       (report.state === 'OFFLINE' || report.state === 'ERROR') &&
@@ -251,8 +251,9 @@ const join: Step = (facts, { isRebuilding }) => {
   const cloners = joiners.filter((view) => joinsByClone(view, facts));
   const waiting = cloners.slice(isRebuilding || isCloneUnderWay(facts) ? 0 : 1);
   return joiners
-    .filter((view) => !waiting.includes(view))
-    .flatMap(({ member }): Action[] => (member ? [{ do: 'join', member, seeds }] : []));
+    .filter((view) => !waiting.includes(view) && !(isRebuilding && view.catchUp))
+    .flatMap((view) => joinerOf(view, facts) ?? [])
+    .map((member) => ({ do: 'join', member, seeds }));
 };
 
 /**

@@ -7,6 +7,7 @@ import type { Facts } from '../facts/facts.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { whyPrimaryWaits } from '../features/disk/decide.ts';
 import { withPoolerAnnouncement } from '../features/pooler/decide-setup-and-switchover-announcement.ts';
+import { isWarming } from '../features/warm-up/facts.ts';
 import { names } from './message-parts.ts';
 import type { Rule } from './rule-types.ts';
 
@@ -21,6 +22,8 @@ export const switchingOver: Rule = (facts) => {
   // Do not promote a lagging member, because no client could write until it caught up. `replicaLagging`
   // reports the lag.
   if (target.lag.isLagging) return undefined;
+  // Do not promote a member that loads its buffer pool. `awaitingWarmPool` reports the wait.
+  if (isWarming(target)) return undefined;
   if (target.report && !canSwitchTo(facts, target)) {
     return {
       state: 'SwitchingOver',

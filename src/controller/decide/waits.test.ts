@@ -4,7 +4,6 @@ import { aCluster, gtids, settings } from '../../../test/support/cluster.ts';
 import { ANNOTATION } from '../../api/object-names-labels-and-ports.ts';
 import { traitsOf } from '../../api/state-traits.ts';
 import { WAITS } from '../../api/state-wait-descriptions.ts';
-import { EMPTY } from '../../mysql/gtid.ts';
 import type { SuccessfulReport } from '../../mysql/members-interface.ts';
 import { factsOf } from '../facts/facts.ts';
 import { describeJoinProgress } from '../facts/join-progress.ts';
@@ -50,7 +49,7 @@ test('the status message suggests kubectl logs for a server that has been starti
     describeJoinProgress(
       report,
       { status: { containerStatuses: [server] } },
-      EMPTY,
+      { missing: 0, catchUp: undefined },
       new Date(seconds * 1_000),
     );
   assert.equal(after(20), undefined);

@@ -13,6 +13,7 @@ import {
   ROW_COMPARISON_KEY,
   rowComparisonSettings,
 } from '../../mysql/agent-protocol/row-comparison-codecs.ts';
+import { KEEP_BINLOGS_KEY } from '../../mysql/agent-protocol/volume-settings-and-usage-codecs.ts';
 import { REPLICAS_KEY } from '../../mysql/config/follow-settings-codec.ts';
 import { initCnf, myCnf, storageSettings } from '../../mysql/config/my-cnf.ts';
 import { followConfigMapEntries } from '../features/follow/desired.ts';
@@ -65,6 +66,7 @@ export function configMap(
       ...(follow && { ...follow, [REPLICAS_KEY]: `${replicas}` }),
       ...(!follow && staysStandalone(mysql) && { standalone: 'on' }),
       ...(comparison && { 'member-comparison': comparison }),
+      ...(mysql.status?.members?.some(({ catchUp }) => catchUp) && { [KEEP_BINLOGS_KEY]: 'on' }),
       ...(gracePeriod !== undefined && { [GRACE_PERIOD_KEY]: `${gracePeriod}` }),
       ...(mysql.spec.replication && { [REPLICATION_KEY]: replicationSettings.write(mysql.spec.replication) }),
       ...(mysql.spec.rowComparison && {

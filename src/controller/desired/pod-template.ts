@@ -41,13 +41,8 @@ import { mergeUserPodTemplate } from './merge-user-pod-template.ts';
 import type { PodDefaults } from './operator-settings-types.ts';
 import { needsPasswd, PASSWD, podSecurity, restricted, withPasswd } from './pod-security.ts';
 import { NATIVE_SIDECARS, opaquePorts } from './service-mesh-annotations.ts';
-import { memberResources } from './split-member-resources.ts';
-
-/**
- * The pod's termination grace period. It lets stop.sh hand over the primary role, which takes up to 45 s, and
- * then lets mysqld shut down cleanly.
- */
-const GRACE_SECONDS = 120;
+import { gracePeriodFor } from './shutdown-time.ts';
+import { memberResources, memoryLimitOf } from './split-member-resources.ts';
 
 /**
  * The settings that the startup and readiness probes share. Each run costs the node about 40 ms of CPU,
@@ -110,7 +105,8 @@ export function baseMemberPodSpec(mysql: Mysql, agentImage: string, defaults: Po
   return {
     automountServiceAccountToken: false,
     enableServiceLinks: false,
-    terminationGracePeriodSeconds: GRACE_SECONDS,
+    terminationGracePeriodSeconds:
+      user.terminationGracePeriodSeconds ?? gracePeriodFor(memoryLimitOf(server)),
     securityContext: podSecurity(spec, defaults),
     // The CRD does not validate these fields. The API server does so when the StatefulSet is applied.
     affinity: (user.affinity as Affinity | undefined) ?? memberAntiAffinity(name, [NODE, ZONE]),

@@ -66,7 +66,7 @@ const nothingIsLeft = ({ members, claims }: PlanInput): boolean =>
  * all that is left.
  */
 function countedMembers({ members, acceptedLosses }: PlanInput): readonly MemberView[] {
-  const responding = members.filter((view) => view.report && !view.halfCloned);
+  const responding = members.filter((view) => view.report && !view.halfCloned && !view.report.cloning);
   const trusted = responding.filter((view) => !acceptedLosses.has(view.name));
   const comparable = responding.filter((view) => !view.declaredLost && holdsData(view));
   return [trusted, comparable].find((some) => some.length > 0) ?? responding;

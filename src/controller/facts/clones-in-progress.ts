@@ -1,18 +1,26 @@
 /**
- * Detects clones that are running or that a join would start. A donor serves one clone at a time and a
- * joining member picks its own donor, so the operator starts no clone while another is running.
+ * Detects clones that are running or that a join would start. A donor serves one clone at a time, so the
+ * operator starts no clone while another is running.
  */
 
 import { canClone } from '../../mysql/dialect-for-version.ts';
-import { clonesToJoin } from '../../mysql/group/clone-status-and-threshold.ts';
+import { clonesToJoin, lacksPurged } from '../../mysql/group/clone-status-and-threshold.ts';
+import { type GtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
+import type { SuccessfulReport } from '../../mysql/members-interface.ts';
 import type { Facts } from './facts.ts';
 import type { MemberView } from './member-view.ts';
 
-/** True if Group Replication would recover the joining member by a clone instead of from the binary logs. */
-export function joinsByClone({ report }: MemberView, { online, observed }: Facts): boolean {
+/** Returns the transactions that a member has applied, or that its catch-up is about to apply. */
+export const availableTo = ({ executed, catchUp }: SuccessfulReport): GtidSet =>
+  union(parseGtidSet(executed), parseGtidSet(catchUp?.isApplying ? catchUp.received : ''));
+
+/** True if the joining member needs a clone, and cannot get what it lacks from the binary logs. */
+export function joinsByClone({ report, isCloned }: MemberView, { online, observed }: Facts): boolean {
   const donors = online.flatMap((view) => view.report ?? []);
   if (!report || !canClone(report.version)) return false;
-  return clonesToJoin(report.executed, donors, observed.access?.groupName ?? '');
+  // After one clone, only purged logs justify another, because clients may keep writing foreign GTIDs.
+  if (isCloned) return lacksPurged(availableTo(report), donors);
+  return clonesToJoin(availableTo(report), donors, observed.access?.groupName ?? '');
 }
 
 /**
@@ -26,3 +34,16 @@ export const isCloneUnderWay = (facts: Facts): boolean =>
     const isJoining = report.starting || state === 'RECOVERING';
     return report.cloning || (isJoining && joinsByClone(view, facts));
   });
+
+/**
+ * True if a bootstrap need not wait for this member's clone, which may take hours. The member was not ONLINE
+ * in the last group, and copies from a member whose transactions the new group will have.
+ */
+export function isCloneOfNoConcern({ name, report }: MemberView, facts: Facts): boolean {
+  const { observed, acceptance, bootstrapPlan } = facts;
+  const lastGroup = observed.mysql.status?.volumes;
+  if (!lastGroup || name in lastGroup) return false;
+  const isDonor = ({ member }: MemberView) =>
+    member !== undefined && [member.host, member.address].includes(report?.cloneDonor ?? '');
+  return acceptance === undefined || (bootstrapPlan?.counted.some(isDonor) ?? false);
+}

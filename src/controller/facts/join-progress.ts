@@ -4,8 +4,9 @@
  */
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { SERVER_CONTAINER } from '../../api/object-names-labels-and-ports.ts';
-import { count, type GtidSet, parseGtidSet, subtract } from '../../mysql/gtid.ts';
 import type { MemberReport } from '../../mysql/members-interface.ts';
+import { countWithNoun } from '../../util/count-with-noun.ts';
+import { type CatchUp, type CatchUpFacts, isMeasured, secondsLeftOf } from '../features/catch-up/facts.ts';
 import { isServer } from './pod-trouble.ts';
 
 const STEP_PERCENT = 5;
@@ -25,7 +26,7 @@ const roughly = (value: number): number => value - (value % 10 ** (String(value)
 export function describeJoinProgress(
   report: MemberReport,
   pod: Pod,
-  groupTransactions: GtidSet,
+  { missing, catchUp }: Pick<CatchUpFacts, 'missing' | 'catchUp'>,
   now: Date,
 ): string | undefined {
   if (!report.answered) {
@@ -36,8 +37,24 @@ export function describeJoinProgress(
       ? `a crash recovery or upgrade shows in kubectl logs ${report.name} -c ${SERVER_CONTAINER}`
       : undefined;
   }
-  if (report.cloning) return `${roundPercentDown(report.clonedPercent ?? 0)} % cloned`;
-  if (report.state !== 'RECOVERING') return undefined;
-  const left = count(subtract(groupTransactions, parseGtidSet(report.executed)));
-  return left >= MIN_TRANSACTIONS ? `at least ${roughly(left)} transactions to apply` : undefined;
+  if (report.cloning) {
+    const left = report.clonedPercent ? report.cloneSecondsLeft : undefined;
+    return `${roundPercentDown(report.clonedPercent ?? 0)} % cloned${left === undefined ? '' : `, ${timeLeft(left)}`}`;
+  }
+  if (catchUp) return describeCatchUp(catchUp);
+  const isLong = report.state === 'RECOVERING' && missing >= MIN_TRANSACTIONS;
+  return isLong ? `at least ${roughly(missing)} transactions to apply` : undefined;
+}
+
+function timeLeft(seconds: number): string {
+  if (seconds < 60) return 'less than a minute left';
+  const [amount, unit] = seconds < 7_200 ? [seconds / 60, 'minute'] : [seconds / 3_600, 'hour'];
+  return `about ${countWithNoun(Number(amount.toPrecision(1)), unit)} left`;
+}
+
+function describeCatchUp(catchUp: CatchUp): string {
+  const work = `it catches up outside the group and has no vote until then: at least ${roughly(catchUp.missing)} transactions to apply`;
+  if (!isMeasured(catchUp)) return work;
+  const left = secondsLeftOf(catchUp);
+  return `${work}, ${Number.isFinite(left) ? timeLeft(left) : 'and it is no faster than the primary'}`;
 }

@@ -19,8 +19,10 @@ import type {
   SuccessfulReport,
 } from '../../mysql/members-interface.ts';
 import { agentHealthOf, hasPublished, type MemberAgent } from '../features/agent/facts.ts';
+import { type CatchUpFacts, catchUpFactsOf, mayBeAhead } from '../features/catch-up/facts.ts';
 import { type Disk, diskOf, STALLED } from '../features/disk/facts.ts';
 import { lagOf } from '../features/lag/facts.ts';
+import { warmingOf } from '../features/warm-up/facts.ts';
 import type { Observed } from '../observe/observed.ts';
 import { awaitsDefaultClass, lacksClassPhrase } from './claim-without-class.ts';
 import { describeJoinProgress } from './join-progress.ts';
@@ -36,7 +38,7 @@ import { blockedText, blockerOf } from './write-blockers.ts';
  */
 export type MemberViewState = 'Missing' | 'NotReady' | 'Unanswering' | MemberState;
 
-export interface MemberView extends Unresponsiveness {
+export interface MemberView extends Unresponsiveness, CatchUpFacts {
   readonly ordinal: number;
   readonly name: string;
   readonly pod: Live<Pod> | undefined;
@@ -68,6 +70,10 @@ export interface MemberView extends Unresponsiveness {
   readonly role: MemberRole | undefined;
   readonly lag: Lag;
   /**
+   * The percentage of its buffer pool that the member has loaded since its start. Undefined once it is warm.
+   */
+  readonly warming: number | undefined;
+  /**
    * True if the majority's view lists the member. A view also lists a server that has died or restarted, for
    * the few seconds until the group expels it.
    */
@@ -89,7 +95,7 @@ export interface MemberView extends Unresponsiveness {
   readonly transactions: GtidSet;
   /**
    * The member's transactions that the group lacks. Empty for members of the group, and while no group has a
-   * majority.
+   * majority. It is also empty during a catch-up, when the member's report may be newer than the group's.
    */
   readonly errantTransactions: GtidSet;
   /**
@@ -116,7 +122,7 @@ export interface MemberView extends Unresponsiveness {
    * there is no problem.
    */
   readonly trouble: string;
-  /** A text for the user on the progress of the member's start, clone or distributed recovery. */
+  /** A text for the user on the progress of the member's start, clone, catch-up or distributed recovery. */
   readonly progress: string | undefined;
   /** True if the pod cannot run until something outside the operator changes, such as an image or a quota. */
   readonly stuck: boolean;
@@ -166,6 +172,8 @@ export function memberViewOf(ordinal: number, context: MemberContext): MemberVie
   // connections in the same way, so ignore `busy` if the pod has a problem.
   const busy =
     queryResult?.answered === false && (deleting ? !isStuck : !trouble) ? queryResult.busy : undefined;
+  const isOutside = group !== undefined && !listing && !mayBeAhead(report, lastStatus);
+  const recovery = catchUpFactsOf(report, groupTransactions, lastStatus, observed.at);
   return {
     ordinal,
     name,
@@ -182,18 +190,20 @@ export function memberViewOf(ordinal: number, context: MemberContext): MemberVie
     state: pod ? (peer?.state ?? report?.state ?? (trouble ? 'NotReady' : 'Unanswering')) : 'Missing',
     role: peer?.role,
     lag: lagOf(peer, report, lastStatus),
+    warming: warmingOf(report, agent, lastStatus),
     listed: listing !== undefined,
     inGroup: peer !== undefined,
     steady: peer?.state === 'ONLINE' && report?.state === 'ONLINE' && !deleting,
     transactions,
-    errantTransactions: group && !listing ? subtract(transactions, groupTransactions) : EMPTY,
+    ...recovery,
+    errantTransactions: isOutside ? subtract(transactions, groupTransactions) : EMPTY,
     declaredLost,
     halfCloned,
     ...revisionOf({ pod, report, agent }, isStuck, observed),
     trouble: trouble?.why ?? reportedTrouble(queryResult, blocker, disk),
     progress:
       queryResult && pod && !trouble
-        ? describeJoinProgress(queryResult, pod, groupTransactions, observed.at)
+        ? describeJoinProgress(queryResult, pod, recovery, observed.at)
         : undefined,
     stuck: isStuck,
     crashed: trouble?.crashed ?? false,

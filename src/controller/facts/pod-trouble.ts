@@ -5,6 +5,7 @@ import { agentContainerOf } from '../../api/find-agent-container.ts';
 import { SERVER_CONTAINER } from '../../api/object-names-labels-and-ports.ts';
 import { redactedEntry } from '../../mysql/sql/redact.ts';
 import { isEnoughMemory, MIN_MEMORY } from '../desired/minimum-memory.ts';
+import { MIN_GRACE_SECONDS } from '../desired/shutdown-time.ts';
 import { memoryLimitOf } from '../desired/split-member-resources.ts';
 
 export interface PodTrouble {
@@ -29,14 +30,7 @@ const STUCK_DELETION_MS = 30_000;
  */
 export function podTrouble(pod: Pod, now: Date, warning?: string): PodTrouble | undefined {
   const { metadata, status } = pod;
-  if (metadata?.deletionTimestamp) {
-    return now.getTime() - Date.parse(metadata.deletionTimestamp) < STUCK_DELETION_MS
-      ? { why: 'is being deleted', stuck: false }
-      : {
-          why: `is being deleted and does not end: ${outOfServiceAdvice(pod)}`,
-          stuck: true,
-        };
-  }
+  if (metadata?.deletionTimestamp) return deletionTrouble(pod, Date.parse(metadata.deletionTimestamp), now);
   // The pod does not count as stuck, because the node may return and its server may be serving all along.
   if (isOnLostNode(pod))
     return { why: `is on a node that is not ready: ${outOfServiceAdvice(pod)}`, stuck: false };
@@ -61,6 +55,18 @@ export function podTrouble(pod: Pod, now: Date, warning?: string): PodTrouble | 
   if (status?.phase === 'Pending' && warning) return { why: `is Pending: ${warning}`, stuck: true };
   if (status?.phase !== 'Running') return { why: `is ${status?.phase ?? 'Pending'}`, stuck: false };
   return status.podIP ? undefined : { why: 'has no address yet', stuck: false };
+}
+
+/**
+ * Describes a pod whose grace period ends at `deadline`. The advice for a lost node does not wait for the end
+ * of a long grace period.
+ */
+function deletionTrouble(pod: Pod, deadline: number, now: Date): PodTrouble {
+  const overdueMs = now.getTime() - deadline - STUCK_DELETION_MS;
+  const extraSeconds = Math.max(0, (pod.metadata?.deletionGracePeriodSeconds ?? 0) - MIN_GRACE_SECONDS);
+  if (overdueMs + 1_000 * extraSeconds < 0) return { why: 'is being deleted', stuck: false };
+  const state = overdueMs < 0 ? 'may still be writing its buffer pool to disk' : 'does not end';
+  return { why: `is being deleted and ${state}: ${outOfServiceAdvice(pod)}`, stuck: true };
 }
 
 /**

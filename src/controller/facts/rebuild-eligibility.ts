@@ -143,7 +143,7 @@ export function autoRebuildObstacle(view: RespondingMember, facts: Facts): strin
  * True if the member may hold the only copy of unlogged writes. Evidence on any member other than the primary
  * counts, because this member may be a clone of that one.
  */
-function mayHoldUnlogged(view: MemberView, { unlogged, settings, tables, primary }: Facts): boolean {
+export function mayHoldUnlogged(view: MemberView, { unlogged, settings, tables, primary }: Facts): boolean {
   const isUnexplained =
     [...tables.differing, ...unlogged.differing].includes(view) && unlogged.signs.length === 0;
   return (

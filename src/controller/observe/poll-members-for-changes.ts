@@ -44,6 +44,8 @@ const fingerprintOf = (reports: readonly MemberReport[]): string =>
         report.agent?.blocker,
         report.agent?.follow,
         report.blocker,
+        report.catchUp?.isReceiving,
+        report.catchUp?.isApplying,
         report.agent?.ended_sessions,
         // While a new primary applies its backlog, its progress counts as a change.
         role === 'PRIMARY' && report.superReadOnly && (!report.fenced || report.electing) && report.executed,

@@ -6,6 +6,7 @@ import { millisOf } from '../../api/timestamp.ts';
 import { readValue } from '../../mysql/agent-protocol/agent-published-values.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { MemberView } from '../facts/member-view.ts';
+import { catchUpStatusOf } from '../features/catch-up/report.ts';
 import { lagStatus } from '../features/lag/report.ts';
 import type { ResyncFragment, StatusFragment } from './status-fragment-types.ts';
 
@@ -52,6 +53,8 @@ function memberStatus(view: MemberView): MemberStatus {
     ...(view.agent?.failure ? { agentFailure: view.agent.failure } : {}),
     ...(view.version ? { version: view.version } : {}),
     ...(!serving && view.trouble ? { message: view.trouble.slice(0, 1_000) } : {}),
+    ...catchUpStatusOf(view),
+    ...(serving && view.warming !== undefined ? { warmUpPercent: view.warming } : {}),
     ...(awaited ? { awaitsRestart: [...awaited] } : {}),
     ...(view.report?.lacksAdminInterface ? { lacksAdminInterface: true } : {}),
     ...(view.silentSince ? { silentSince: view.silentSince } : {}),

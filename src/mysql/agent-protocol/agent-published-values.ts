@@ -41,6 +41,8 @@ const CODECS = {
   routing: plainText,
   /** The replica lag. Only an ONLINE secondary publishes it. */
   lag,
+  /** The percentage of its buffer pool that the server has loaded, until that is over or takes too long. */
+  warming: wholeNumber,
   ended_blockers: endedBlockers,
   /**
    * Echoes the idle timeout and ignored users (the ConfigMap key `sleep`) from which the agent has computed

@@ -64,3 +64,6 @@ export const binlogHoldReasonCodec: Codec<BinlogHoldReason> = oneOf(
   'version',
   'refused',
 );
+
+/** The key that the ConfigMap has while a member outside the group needs the others' binary logs. */
+export const KEEP_BINLOGS_KEY = 'keep-binlogs';

@@ -67,7 +67,7 @@ const seeds = (port: string) => [
   'SET GLOBAL group_replication_bootstrap_group = OFF',
   `SET GLOBAL group_replication_group_seeds = '127.0.0.1:${port}'`,
 ];
-const CLONE = 'SET GLOBAL group_replication_clone_threshold = 10000';
+const CLONE = 'SET GLOBAL group_replication_clone_threshold = DEFAULT';
 const START = 'START GROUP_REPLICATION';
 const OVER_XCOM = [
   "SET GLOBAL group_replication_communication_stack = 'XCOM'",

@@ -17,7 +17,8 @@ import {
 import { readValue } from '../agent-protocol/agent-published-values.ts';
 import { canChooseForeignKeys } from '../config/foreign-keys-marker.ts';
 import { hasPreemptiveGc, setPreemptiveGc } from '../group/certification-gc.ts';
-import { cloneThreshold, lastClone } from '../group/clone-status-and-threshold.ts';
+import { cloneFromAny } from '../group/clone-from-donor.ts';
+import { RESET_CLONE_THRESHOLD } from '../group/clone-status-and-threshold.ts';
 import { type CommunicationStack, currentStack, newestStack } from '../group/communication-stack.ts';
 import { isFollowerGroup } from '../group/follower-group-uuids.ts';
 import { fenceBeforeStart, fencePrimary } from '../group/keep-primary-read-only.ts';
@@ -65,8 +66,10 @@ import { type MemberSession, withMemberSession } from '../sql/member-session.ts'
 import { quoteText } from '../sql/quote.ts';
 import { Session } from '../sql/session.ts';
 import { adoptForeignKeys, type MemberKeys, readMemberKeys } from './adopt-foreign-keys.ts';
+import { endCatchUp } from './catch-up-channel.ts';
 import { loadAwareTimeout, MAX_TIMEOUT_FACTOR } from './load-aware-timeout.ts';
 import { agentReachesPeer } from './probe-peer-through-agent.ts';
+import { readDonor, recoverOutsideGroup } from './recover-outside-group.ts';
 
 export interface MysqlMembersOptions {
   /** Returns a member's SQL port. Tests with several servers on one host give each its own. */
@@ -233,6 +236,7 @@ export class MysqlMembers implements Members {
     return this.#start('bootstrap', kind, member, access, signal, async (session) => {
       const { server } = session;
       await clearError(session);
+      await endCatchUp(session, { isUrgent: true });
       const executed = await executedOn(session);
       if (executed !== expected) {
         throw new Retryable(
@@ -274,6 +278,7 @@ export class MysqlMembers implements Members {
         const isRestarting = await adoptForeignKeys(session, await this.#readKeys(seeds, access));
         if (isRestarting) return;
       }
+      if (!(await this.#recover(session, member, access, seeds))) return;
       // Join through the existing members' administrative ports if they replicate on them, so that the join
       // fails if those ports are unreachable. Through an SQL port, the group would admit a member that cannot
       // communicate with the others, and could lose its majority.
@@ -282,11 +287,31 @@ export class MysqlMembers implements Members {
       await this.#useStack(stack, member, access, session);
       if (group) {
         await setPreemptiveGc(session, group.hasPreemptiveGc);
-        const threshold = cloneThreshold(await executedOn(session), group.executed, access.groupName);
-        await server.query(`SET GLOBAL group_replication_clone_threshold = ${threshold}`);
+        await server.query(RESET_CLONE_THRESHOLD);
       }
+      await endCatchUp(session);
       await start(session);
     });
+  }
+
+  /** Runs the joiner's recovery outside the group, if it has one. Returns true if it should enter now. */
+  async #recover(
+    session: MemberSession,
+    { recovery }: Member,
+    access: Access,
+    seeds: readonly Member[],
+  ): Promise<boolean> {
+    if (!recovery) return true;
+    const donors = await Promise.all(
+      recovery.donors
+        .flatMap((name) => seeds.find((seed) => seed.name === name) ?? [])
+        .map((seed) =>
+          this.#inShortSession(seed, access, undefined, (on) =>
+            readDonor(on, seed, this.#portOf(seed)),
+          ).catch(() => []),
+        ),
+    );
+    return recoverOutsideGroup(session, recovery.by, donors.flat(), access);
   }
 
   rebuild(member: Member, access: Access, donor: Member, signal: AbortSignal): Promise<void> {
@@ -297,29 +322,14 @@ export class MysqlMembers implements Members {
           `${member.name}: MySQL ${dialect.versions} has no clone: delete its volume claim and its pod instead`,
         );
       }
-      const { user, password } = access.replication;
       const hasAdminPort = await this.#inShortSession(donor, access, undefined, adminEndpointOf).catch(
         () => undefined,
       );
       const port = hasAdminPort ? adminPortOf(this.#portOf(donor)) : this.#portOf(donor);
       await server.query(`SET ${lockTimeoutFor('stopMember')}`);
       await server.query(STOP);
-      await server.query(`SET GLOBAL clone_valid_donor_list = ${quoteText(`${donor.host}:${port}`)}`);
-      await server.query('SET GLOBAL super_read_only = OFF');
-      // If an earlier, failed clone has dropped the data, reset the GTIDs too. This clone overwrites the
-      // status of that one, so after an early failure nothing would show that the data behind those GTIDs is
-      // gone.
-      if ((await lastClone(session)).hasDroppedData) await server.query(dialect.forgetTransactions);
-      try {
-        await server.query(
-          `CLONE INSTANCE FROM ${quoteText(user)}@${quoteText(donor.host)}:${port} IDENTIFIED BY ${quoteText(password)} REQUIRE SSL`,
-        );
-      } catch (error) {
-        // A lost connection is expected, because the server exits after a clone to restart with the new data.
-        if (serverError(error) === undefined) return;
-        await server.query('SET GLOBAL super_read_only = ON');
-        throw error;
-      }
+      await endCatchUp(session, { isUrgent: true });
+      await cloneFromAny(session, [{ host: donor.host, port }], access.replication);
     });
   }
 
@@ -333,6 +343,7 @@ export class MysqlMembers implements Members {
       if (await isStandalone(session)) await stopStandalone(session);
       else await session.server.query(`SET ${lockTimeoutFor('stopMember')}`);
       await session.server.query(STOP);
+      await endCatchUp(session, { isUrgent: true });
     });
   }
 
@@ -441,15 +452,13 @@ export class MysqlMembers implements Members {
   }
 
   /**
-   * Reads the settings, GTID set and addresses that a joiner needs from the group. At least one seed must
-   * respond.
+   * Reads the settings and addresses that a joiner needs from the group. At least one seed must respond.
    */
   async #readGroup(
     seeds: readonly Member[],
     access: Access,
   ): Promise<{
     stack: CommunicationStack;
-    executed: string;
     hasPreemptiveGc: boolean;
     adminEndpoints: readonly string[];
   }> {
@@ -457,7 +466,6 @@ export class MysqlMembers implements Members {
       this.#inShortSession(seed, access, undefined, async (session) => ({
         stack: await currentStack(session),
         hasPreemptiveGc: await hasPreemptiveGc(session),
-        executed: await executedOn(session),
         adminEndpoint: await adminEndpointOf(session),
       })),
     );

@@ -3,17 +3,18 @@
  * determines when a joiner needs a clone.
  */
 
-import { contains, count, parseGtidSet, subtract } from '../gtid.ts';
+import { contains, count, type GtidSet, isEmpty, parseGtidSet, subtract, union } from '../gtid.ts';
 import type { SuccessfulReport } from '../members-interface.ts';
 import type { MemberSession } from '../sql/member-session.ts';
+import type { Row } from '../sql/queryable.ts';
 import { isFollowerGroup } from './follower-group-uuids.ts';
 import { withoutMarkers } from './timeline-marker-gtids.ts';
 import { isUndoUuid } from './undo-gtids.ts';
 
 export interface LastClone {
   readonly running: boolean;
-  /** The progress of a running clone, once the total size of the files is known. */
-  readonly progress?: { readonly clonedPercent: number };
+  /** The donor of a running clone, and its progress once the total size of the files is known. */
+  readonly progress?: Pick<SuccessfulReport, 'cloneDonor' | 'clonedPercent' | 'cloneSecondsLeft'>;
   /** True if the clone began to drop the member's data and did not complete, which leaves no usable data. */
   readonly hasDroppedData: boolean;
   /** When the clone completed, in milliseconds since the epoch by the member's clock. */
@@ -36,8 +37,18 @@ const NONE: LastClone = {
 };
 
 const COPIED =
-  'SELECT LEAST(100, 100 * DATA DIV ESTIMATE) AS percent FROM performance_schema.clone_progress' +
-  " WHERE STAGE = 'FILE COPY' AND ESTIMATE > 0";
+  "SELECT SUBSTRING_INDEX(SOURCE, ':', 1) AS donor, DATA / ESTIMATE AS share," +
+  ' UNIX_TIMESTAMP() - UNIX_TIMESTAMP(p.BEGIN_TIME) AS seconds FROM performance_schema.clone_status' +
+  " LEFT JOIN performance_schema.clone_progress p ON STAGE = 'FILE COPY' AND ESTIMATE > 0";
+
+function progressOf({ donor, share, seconds }: Row = {}): NonNullable<LastClone['progress']> {
+  const copied = Math.min(1, Number(share ?? 0));
+  return {
+    ...(donor && { cloneDonor: donor }),
+    ...(share && { clonedPercent: Math.floor(100 * copied) }),
+    ...(copied > 0 && { cloneSecondsLeft: (Number(seconds) * (1 - copied)) / copied }),
+  };
+}
 
 export async function lastClone({
   server,
@@ -50,7 +61,7 @@ export async function lastClone({
   // process id.
   if (clone.state === 'In Progress' && Number(clone.pid) !== 0) {
     const [copy] = await server.rows(COPIED);
-    return { ...NONE, running: true, ...(copy && { progress: { clonedPercent: Number(copy.percent) } }) };
+    return { ...NONE, running: true, progress: progressOf(copy) };
   }
   // The data is gone if the GTID set is empty (`bare`), or if the stage DROP DATA failed. In the latter case
   // the GTIDs are still there, because mysqld resets them only after it has dropped the last table.
@@ -69,40 +80,37 @@ export const failedCloneWithDataIntact = ({
     : { failedClone: { secondsAgo: failedSecondsAgo, why: failure } };
 
 /**
- * The numbers of missing transactions from which a joiner clones. A member without data clones sooner: it has
- * nothing to lose, and a replay of the whole history takes longer and more memory than a copy of its result.
+ * With its default threshold, Group Replication clones a joiner only if the logs that it needs are purged.
  */
-const THRESHOLD = { withData: 100_000, empty: 10_000 } as const;
+export const RESET_CLONE_THRESHOLD = 'SET GLOBAL group_replication_clone_threshold = DEFAULT';
 
 /**
- * Returns group_replication_clone_threshold for a joining member: the number of missing transactions from
- * which it clones instead of replaying the binary log. It is 1 if any missing transaction was committed
- * without Group Replication. Such a transaction may write to a table without a primary key, which the joiner
- * would refuse to apply.
+ * A member without data is cloned if it lacks this many transactions. It has nothing to lose, and a replay of
+ * the whole history takes longer than a copy of its result.
  */
-export function cloneThreshold(joiner: string, group: string, groupName: string): number {
-  const own = parseGtidSet(joiner);
-  const missing = withoutMarkers(subtract(parseGtidSet(group), own));
-  // In a follower, foreign GTIDs are those of its source. They need no clone, because a follower always runs
-  // Group Replication, which has accepted them. An undo writes only to tables with a key.
-  const isOfGroup = (source: string) =>
-    isFollowerGroup(groupName) || source.startsWith(groupName) || isUndoUuid(source);
-  if (![...missing.keys()].every(isOfGroup)) return 1;
-  return count(own) === 0 ? THRESHOLD.empty : THRESHOLD.withData;
-}
+const LONG_HISTORY = 10_000;
 
 interface Donor {
   readonly executed: string;
   readonly purged?: string;
 }
 
+/** True if every donor has purged a transaction that the joiner lacks. */
+export const lacksPurged = (own: GtidSet, donors: readonly Donor[]): boolean =>
+  donors.every(({ purged = '' }) => !contains(own, parseGtidSet(purged)));
+
 /**
- * Predicts whether Group Replication will clone a joiner. It does so if every donor has purged transactions
- * that the joiner lacks, or if the joiner lacks too many.
+ * True if a joiner with these transactions needs a clone. That is so if every donor has purged some that it
+ * lacks, or if it lacks one that was committed without Group Replication. Such a transaction may write to a
+ * table without a primary key, which the group's applier would refuse.
  */
-export function clonesToJoin(joiner: string, donors: readonly Donor[], groupName: string): boolean {
-  const own = parseGtidSet(joiner);
-  const isFarAhead = ({ executed }: Donor) =>
-    count(subtract(parseGtidSet(executed), own)) >= cloneThreshold(joiner, executed, groupName);
-  return donors.every(({ purged = '' }) => !contains(own, parseGtidSet(purged))) || donors.some(isFarAhead);
+export function clonesToJoin(own: GtidSet, donors: readonly Donor[], groupName: string): boolean {
+  if (lacksPurged(own, donors)) return true;
+  const missing = subtract(union(...donors.map(({ executed }) => parseGtidSet(executed))), own);
+  // In a follower, foreign GTIDs are those of its source. They need no clone, because a follower always runs
+  // Group Replication, which has accepted them. An undo writes only to tables with a key.
+  const isOfGroup = (source: string) =>
+    isFollowerGroup(groupName) || source.startsWith(groupName) || isUndoUuid(source);
+  if (![...withoutMarkers(missing).keys()].every(isOfGroup)) return true;
+  return isEmpty(own) && count(missing) >= LONG_HISTORY;
 }

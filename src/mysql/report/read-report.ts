@@ -4,19 +4,28 @@ import { parseAppliedUsersRecord } from '../accounts/applied-users-record.ts';
 import { settingsDigest } from '../config/read-binlog-replay-settings.ts';
 import { readSettings } from '../config/read-safety-settings.ts';
 import { applierReport } from '../group/applier-error.ts';
+import { IS_CATCHING_UP } from '../group/catch-up-state.ts';
 import { failedCloneWithDataIntact, type LastClone, lastClone } from '../group/clone-status-and-threshold.ts';
 import { IS_TAKING_OVER } from '../group/detect-unfinished-election.ts';
 import { isFenced } from '../group/keep-primary-read-only.ts';
 import { asGroupOfOne, IS_STANDALONE } from '../group/standalone.ts';
 import { diagnoseStart } from '../group/start-diagnosis.ts';
 import { JOIN_OR_LEAVE, START } from '../group/start-stop-sql.ts';
-import type { MemberReport, MemberRole, MemberState, Peer, StartFailures } from '../members-interface.ts';
+import type {
+  MemberReport,
+  MemberRole,
+  MemberState,
+  Peer,
+  StartFailures,
+  SuccessfulReport,
+} from '../members-interface.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 import type { Row } from '../sql/queryable.ts';
 import { NEVER_WAIT_FOR_GROUP } from '../sql/session-init-sql.ts';
 import { readAgentValues } from './agent-values.ts';
 import { readBlocker } from './find-write-blocker.ts';
 import { CONNECTION_COLUMNS, readConnections } from './read-connection-limits.ts';
+import { readRecovery } from './read-recovery.ts';
 
 export async function readReport(
   name: string,
@@ -27,7 +36,7 @@ export async function readReport(
   const [, [self], [running], peers] = await Promise.all([
     dialect.users && server.query(NEVER_WAIT_FOR_GROUP).catch(() => undefined),
     server.rows(
-      `SELECT @@global.gtid_executed AS executed, @@global.gtid_purged AS purged, @@global.super_read_only AS readonly, NOT @@global.read_only AS writable, @@report_host AS host, ${IS_STANDALONE} AS marked,` +
+      `SELECT @@global.gtid_executed AS executed, @@global.gtid_purged AS purged, @@global.super_read_only AS readonly, NOT @@global.read_only AS writable, @@report_host AS host, ${IS_STANDALONE} AS marked, ${IS_CATCHING_UP} AS behind,` +
         CONNECTION_COLUMNS,
     ),
     server.rows(JOIN_OR_LEAVE),
@@ -54,9 +63,9 @@ export async function readReport(
   ]);
   const standalone = !up && Number(self?.marked) === 1 ? asGroupOfOne(uuid, String(self?.host)) : undefined;
   const own = standalone ?? listed;
-  const start =
-    own?.state === 'ONLINE' ? undefined : await diagnoseStart(session, own?.state === 'RECOVERING');
-  const stopped = await applierReport(session, own?.state, compactGtids(self?.executed), clone);
+  const recovery = await readRecovery(session, own?.state, Number(self?.behind) === 1);
+  const isCatchingUp = recovery.catchUp?.isApplying;
+  const failures = await failuresOf(session, { state: own?.state, isCatchingUp, self, clone });
   const starting = own?.state !== 'ONLINE' && (await isStarting(session));
   const isUnwatched = own?.state === 'ONLINE' && own.role === 'PRIMARY' && agent.blocker === undefined;
   const blocker = isUnwatched ? await readBlocker(session) : undefined;
@@ -86,10 +95,10 @@ export async function readReport(
     ...(!up && running?.doing === 'join' && { joining: true }),
     cloning: clone.running,
     ...clone.progress,
+    ...recovery,
     halfCloned: clone.hasDroppedData,
     clonedAt: clone.completedAt,
     ...failedCloneWithDataIntact(clone),
-    refused: clone.hasDroppedData ? failedClone(clone) : start?.refused,
     agent,
     settings,
     ...connections,
@@ -97,9 +106,30 @@ export async function readReport(
     ...(replaySettings && { replaySettings }),
     users: parseAppliedUsersRecord(attribute?.users),
     ...(Number(attribute?.tenants) === 1 && { hasTenants: true }),
-    trouble:
-      start && !clone.hasDroppedData ? start.trouble : clone.failure && `clone failed: ${clone.failure}`,
-    ...stopped,
+    ...failures,
+  };
+}
+
+interface OwnState {
+  readonly state: MemberState | undefined;
+  readonly isCatchingUp: boolean | undefined;
+  readonly self: Row | undefined;
+  readonly clone: LastClone;
+}
+
+/** Returns why the member has failed to start, to apply a transaction or to clone. */
+async function failuresOf(
+  session: MemberSession,
+  { state, isCatchingUp, self, clone }: OwnState,
+): Promise<Pick<SuccessfulReport, 'refused' | 'trouble' | 'applierError'>> {
+  // The server remembers earlier failures until Group Replication starts, which may be hours away.
+  if (isCatchingUp) return { refused: undefined, trouble: '' };
+  const start = state === 'ONLINE' ? undefined : await diagnoseStart(session, state === 'RECOVERING');
+  const ofClone = clone.failure && `clone failed: ${clone.failure}`;
+  return {
+    refused: clone.hasDroppedData ? failedClone(clone) : start?.refused,
+    trouble: start && !clone.hasDroppedData && !clone.running ? start.trouble : ofClone,
+    ...(await applierReport(session, state, compactGtids(self?.executed), clone)),
   };
 }
 

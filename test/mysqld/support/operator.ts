@@ -10,7 +10,9 @@ import {
   KIND,
   LABEL,
   podName,
+  secretName,
 } from '../../../src/api/object-names-labels-and-ports.ts';
+import { SECRET_KEY } from '../../../src/api/secret-keys-and-values.ts';
 import { reconcile } from '../../../src/controller/reconcile.ts';
 import type { ReconcileDependencies } from '../../../src/controller/reconcile-dependencies.ts';
 import type { ReconcileResult } from '../../../src/controller/result.ts';
@@ -24,7 +26,7 @@ import { sendTo } from '../../support/in-process.ts';
 import { samePair } from '../../support/pair.ts';
 import { someSettings } from '../../support/settings.ts';
 import { REF } from '../../support/stage.ts';
-import { applyMysql } from '../../support/user-actions.ts';
+import { applyMysql, editObject } from '../../support/user-actions.ts';
 import { ACCESS } from './group.ts';
 import type { Pod } from './pod.ts';
 
@@ -78,6 +80,9 @@ export function operatorOf(
   let mountedSettings = '';
   const reconcileOnce = async (with_: ReconcileDependencies): Promise<ReconcileResult> => {
     const done = await reconcile(REF, with_, AbortSignal.timeout(30_000));
+    // The reconciler tells the group's own transactions by its name, so give it that of the real servers.
+    const data = { [SECRET_KEY.groupName]: btoa(ACCESS.groupName) };
+    editObject(cluster, 'v1', 'Secret', { ...REF, name: secretName(REF.name) }, { data });
     cluster.settle();
     const config = api.find(api.kindOf('v1', 'ConfigMap'), REF.namespace, configMapName(REF.name));
     const request = (config && textAt(config, 'data', 'member-comparison')) ?? '';
@@ -126,6 +131,7 @@ function onRealServers(pods: readonly Pod[], front: Front): Members {
   const real = (member: Member): Member => ({
     ...podOf(member).member,
     ...(member.isAdminPortClosed && { isAdminPortClosed: true }),
+    ...(member.recovery && { recovery: member.recovery }),
     ...(member.isGrowingIntoGroup && { isGrowingIntoGroup: true }),
   });
   const through = (side: 'inside' | 'outside') =>

@@ -145,9 +145,10 @@ export class WrittenGroup {
   async reconcileUntil(
     what: string,
     check: (result: { state?: string; message: string }) => void,
+    seconds = 120,
   ): Promise<void> {
     const ports = this.operator.ports();
-    await eventuallyPasses(what, 120, async () => {
+    await eventuallyPasses(what, seconds, async () => {
       await pause(500);
       check(await this.operator.reconcile(ports));
     });

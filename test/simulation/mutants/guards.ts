@@ -11,6 +11,7 @@ import { archive } from './areas/archive.ts';
 import { backups } from './areas/backups.ts';
 import { binlog } from './areas/binlog.ts';
 import { bootstrap } from './areas/bootstrap.ts';
+import { catchUp } from './areas/catch-up.ts';
 import { certificates } from './areas/certificates.ts';
 import { cloudRole } from './areas/cloud-role.ts';
 import { comparison } from './areas/comparison.ts';
@@ -75,6 +76,7 @@ export const guards: readonly Guard[] = [
   ...writeBlockers,
   ...stalledDisk,
   ...slowDisk,
+  ...catchUp,
   ...volumeGrowth,
   ...purge,
   ...memberChanges,

@@ -71,7 +71,7 @@ export function interceptCluster(cluster: Cluster, around: Around): Cluster {
       around(about('patchSpec', live), (on = cluster) => on.patchSpec(live, patch, signal)),
     setImage: (pod, patch, signal) =>
       around(about('setImage', pod), (on = cluster) => on.setImage(pod, patch, signal)),
-    delete: (live, signal) => around(about('delete', live), (on = cluster) => on.delete(live, signal)),
+    delete: (live, ...rest) => around(about('delete', live), (on = cluster) => on.delete(live, ...rest)),
     announce: (announcement, signal) =>
       around(
         call('announce', true, 'Event', announcement.regarding.metadata.namespace ?? '', announcement.reason),

@@ -1,6 +1,7 @@
 /** Measures the data volume and purges binary logs. Statements that may block run in separate sessions. */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { KEEP_BINLOGS_KEY } from '../../../mysql/agent-protocol/volume-settings-and-usage-codecs.ts';
 import { BINLOG_READERS } from '../../../mysql/sessions/filters.ts';
 import { killMatchingSessions } from '../../../mysql/sessions/kill.ts';
 import {
@@ -25,17 +26,20 @@ import { hasArchive } from './call-archiver.ts';
 const LOG_IN_USE = '1867';
 
 /**
- * SQL columns that show whether a purge is already running and whether another member is recovering. They
- * avoid information_schema.PROCESSLIST, whose temporary table needs space on the volume.
+ * SQL columns that show whether a purge is already running, whether this member is ONLINE, and whether
+ * another is recovering. They avoid information_schema.PROCESSLIST, whose temporary table needs space on the
+ * volume.
  */
 const OBSTACLES =
   "EXISTS (SELECT 1 FROM performance_schema.threads WHERE PROCESSLIST_INFO LIKE 'PURGE %') AS purging," +
+  " EXISTS (SELECT 1 FROM performance_schema.replication_group_members WHERE MEMBER_STATE = 'ONLINE' AND MEMBER_ID = @@server_uuid) AS donor," +
   " EXISTS (SELECT 1 FROM performance_schema.replication_group_members WHERE MEMBER_STATE = 'RECOVERING' AND MEMBER_ID <> @@server_uuid) AS joiner";
 
 const reserveOf = ({ folders }: PodContext): string => join(folders.volume, 'purge-reserve');
 
 function purgePort(pod: PodContext): PurgePort {
-  const { server } = pod;
+  const { server, folders } = pod;
+  const hasJoinerOutside = () => readLine(folders.config, KEEP_BINLOGS_KEY) !== '';
   return {
     obstacles: () =>
       server.inSession(undefined, async (sql) => {
@@ -43,7 +47,7 @@ function purgePort(pod: PodContext): PurgePort {
         return {
           hasRetention: row?.retention !== '0',
           isPurging: row?.purging !== '0',
-          hasJoiner: row?.joiner !== '0',
+          hasJoiner: row?.joiner !== '0' || (row.donor === '1' && hasJoinerOutside()),
         };
       }),
     purgeBefore: (log) =>

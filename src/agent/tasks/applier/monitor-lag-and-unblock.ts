@@ -33,6 +33,8 @@ export function watchingApplier(context: Context, port: ApplierPort): Task {
   let verdict = firstVerdict(clock.now(), memory.get()?.lag);
   let connection: number | undefined;
   const lagMsAt = (now: number): number => now - (waiting[0]?.at ?? now);
+  /** A cold buffer pool counts as a second of lag, so that it only decides between members without lag. */
+  const coldness = (): number => (published('warming') === undefined ? 0 : 1);
 
   async function measure(tick: Tick): Promise<void> {
     if (tick.state !== 'ONLINE') waiting = [];
@@ -108,6 +110,6 @@ export function watchingApplier(context: Context, port: ApplierPort): Task {
     }
     // Do not change the weight near an election. Members exchange weights at a view change and each then
     // computes the result itself, so all must see the same values.
-    if (tick.unreachable === 0 && !tick.isTakingOver) await adjustWeight(verdict.lag.seconds);
+    if (tick.unreachable === 0 && !tick.isTakingOver) await adjustWeight(verdict.lag.seconds + coldness());
   };
 }

@@ -48,6 +48,16 @@ test('a server keeps the binlogs that other members may need, because its versio
   assert.deepEqual(planOf(anInput(100), { hasJoiner: true }), [1, 'recovery']);
 });
 
+test('logs are kept for a joiner only while 5% of a large volume are free, and unarchived ones for longer', () => {
+  const GIB = 2 ** 30;
+  const logs = LOGS.map(({ number }) => ({ number, size: 100 * GIB }));
+  const large = (free: number, changes = {}) =>
+    anInput(0, { volume: volumeOf({ size: 2_000 * GIB, free: free * GIB }, logs, 2_000 * GIB), ...changes });
+  assert.deepEqual(planOf(large(101), { hasJoiner: true }), [0, 'recovery']);
+  assert.deepEqual(planOf(large(99), { hasJoiner: true }), [1, 'recovery']);
+  assert.deepEqual(planOf(large(99, { archivedBefore: 0 }), { hasJoiner: true }), [0, 'recovery']);
+});
+
 test("a user's own binlog retention prevents purging even on a full volume, unless storage.binlogPercent is set too", () => {
   const policy = (purge: 'never' | 'always') => anInput(0, { settings: { binlogPercent: 25, purge } });
   assert.deepEqual(planOf(policy('never')), [0, 'retention']);

@@ -13,6 +13,8 @@ const TARGET_FREE_PERCENT = 15;
 /** The percentage of free space below which even binary logs that are still needed are purged. */
 const CRITICAL_FREE_PERCENT = 12;
 const MAX_CRITICAL_FREE_BYTES = 1_024 * MIB;
+/** The percentage of the volume that stays free while logs are kept for a joiner, which may take hours. */
+const FREE_PERCENT_BESIDE_JOINER = 5;
 
 export interface PurgeInput {
   readonly volume: Volume;
@@ -33,7 +35,7 @@ export interface Obstacles {
    * more of them would use up the connections.
    */
   readonly isPurging: boolean;
-  /** True if another member is in distributed recovery, and may need this member's logs. */
+  /** True if another member is joining the group, and may need this member's logs. */
   readonly hasJoiner: boolean;
 }
 
@@ -102,6 +104,7 @@ const keeping = (held: BinlogHoldReason | undefined): PurgePlan => ({ count: 0, 
  * which case nothing is purged.
  */
 export function planPurge(input: PurgeInput, obstacles: Obstacles | undefined): PurgePlan {
+  const { volume } = input;
   const { purge } = input.settings;
   const due = countLogsDueForPurge(input);
   if (due === 0) return keeping(undefined);
@@ -117,7 +120,8 @@ export function planPurge(input: PurgeInput, obstacles: Obstacles | undefined): 
     held,
   });
   if (!input.canClone) return allowing(0, 'version');
-  if (obstacles.hasJoiner) return allowing(0, 'recovery');
   const archived = archivedCount(input);
+  const forRoom = countToFree(volume.logs, percentOf(volume, FREE_PERCENT_BESIDE_JOINER) - volume.free);
+  if (obstacles.hasJoiner) return allowing(Math.min(forRoom, archived), 'recovery');
   return archived < due ? allowing(archived, 'archive') : allowing(due);
 }

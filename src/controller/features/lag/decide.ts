@@ -3,6 +3,7 @@
  * names them.
  */
 
+import { LABEL } from '../../../api/object-names-labels-and-ports.ts';
 import { DEFAULT_REPLICATION } from '../../../mysql/agent-protocol/replica-lag-codecs.ts';
 import { names } from '../../decide/message-parts.ts';
 import {
@@ -14,12 +15,14 @@ import type { Rule } from '../../decide/rule-types.ts';
 import type { Facts } from '../../facts/facts.ts';
 import type { MemberView } from '../../facts/member-view.ts';
 import { isTakingOver } from '../../facts/write-blockers.ts';
+import { isWarming } from '../warm-up/facts.ts';
 import { backlogOf } from './facts.ts';
 
 /**
  * Returns the members that the read Service should select. A label selects them rather than readiness, so
  * that lag never blocks a node drain. Lag never sends reads to the primary, because readers would use up the
- * writers' connections and block their DDL.
+ * writers' connections and block their DDL. A member that loads its buffer pool waits while a warm one
+ * serves.
  */
 export function readersOf(facts: Facts): readonly MemberView[] {
   const { online, primary } = facts;
@@ -29,15 +32,22 @@ export function readersOf(facts: Facts): readonly MemberView[] {
   // rejoins.
   const canServe = (view: MemberView): boolean =>
     !isUnready(view) || isPublishingNotReadyAddresses(facts) || needsNotReadyAddresses(facts);
+  const warm = fresh.filter((view) => !isWarming(view));
+  if (warm.some((view) => canServe(view) && !view.deleting)) return warm;
+  // A warm primary keeps the reads that it took over while the secondaries were away.
+  if (primary?.pod?.metadata.labels?.[LABEL.reads] && !isWarming(primary) && secondaries.every(isWarming))
+    return [primary];
   if (fresh.some((view) => canServe(view) && !view.deleting)) return fresh;
   return secondaries.some(canServe) || !primary ? secondaries : [...secondaries, primary];
 }
 
-/** Returns the member with the least replica lag, or the first of them in a tie. */
+/** Returns the member with the least replica lag. A tie goes to a warm one, and then to the first. */
 export const freshestOf = (all: readonly MemberView[]): MemberView | undefined =>
   all.toSorted(
-    ({ lag: one }, { lag: other }) =>
-      Number(one.isLagging ?? false) - Number(other.isLagging ?? false) || one.seconds - other.seconds,
+    (one, other) =>
+      Number(one.lag.isLagging ?? false) - Number(other.lag.isLagging ?? false) ||
+      one.lag.seconds - other.lag.seconds ||
+      Number(isWarming(one)) - Number(isWarming(other)),
   )[0];
 
 /** Returns the status message about lagging members, or an empty string if none lags. */

@@ -74,7 +74,7 @@ export class GroupModel {
     changed: (server) => this.#used(server),
   });
 
-  constructor({ now = 0, speed = 1, cloneThreshold = 100_000, uuid, volumes = {} }: ModelOptions = {}) {
+  constructor({ now = 0, speed = 1, cloneThreshold = Infinity, uuid, volumes = {} }: ModelOptions = {}) {
     this.times = delaysAtSpeed(speed);
     this.#time = new VirtualTime(now);
     const changed = (server: Server) => this.#changed(server);

@@ -9,7 +9,7 @@ import {
 } from '../../../mysql/activity/kill-overdue-switchover-blockers.ts';
 import { readValue, type Texts } from '../../../mysql/agent-protocol/agent-published-values.ts';
 import { dialectFor } from '../../../mysql/dialect-for-version.ts';
-import { formatGtidSet, isEmpty } from '../../../mysql/gtid.ts';
+import { contains, formatGtidSet, isEmpty } from '../../../mysql/gtid.ts';
 import type {
   Access,
   AccountsReview,
@@ -76,8 +76,14 @@ export class SimulatedMembersClient implements Members {
     this.#model.bootstrap(server, standalone);
   }
 
+  /** A simulated member applies transactions at once, so its catch-up is over before this command ends. */
   async join(member: Member, _access: Access, seeds: readonly Member[]): Promise<void> {
     const server = this.#connect(member);
+    const { by, donors = [] } = member.recovery ?? {};
+    const [donor] = donors.flatMap((name) => seeds.find((seed) => seed.name === name) ?? []);
+    const source = by === 'clone' && donor ? this.#connect(donor) : undefined;
+    if (source && contains(source.volume.executed, server.volume.executed))
+      return this.#model.clone(server, source);
     if (!server.view) server.isAdminPortClosed = member.isAdminPortClosed ?? false;
     this.#model.join(
       server,

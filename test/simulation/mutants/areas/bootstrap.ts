@@ -168,8 +168,8 @@ export const bootstrap: readonly Guard[] = [
     name: 'stop-before-mark',
     against: 'a survivor in ERROR never bootstraps the group',
     file: 'src/mysql/client/members-client.ts',
-    find: 'await clearError(session);\n      const executed',
-    replace: 'const executed',
+    find: 'await clearError(session);\n      await endCatchUp',
+    replace: 'await endCatchUp',
     killers: ['src/mysql/client/members-client.test.ts'],
   },
   {

@@ -14,7 +14,7 @@ export const purge: readonly Guard[] = [
     name: 'purge-waits-for-joiner',
     against: 'logs are purged under a member that recovers from them',
     file: 'src/agent/tasks/storage/plan-binlog-purge.ts',
-    find: "if (obstacles.hasJoiner) return allowing(0, 'recovery');",
+    find: "if (obstacles.hasJoiner) return allowing(Math.min(forRoom, archived), 'recovery');",
     replace: '',
     killers: ['src/agent/tasks/storage/plan-binlog-purge.test.ts'],
   },

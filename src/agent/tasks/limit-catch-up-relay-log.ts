@@ -1,0 +1,31 @@
+/**
+ * Stops the receiver of a catch-up once its relay log takes a tenth of the volume, because a donor sends its
+ * log much faster than the member applies it. The reconciler starts the channel again when that is applied.
+ */
+import { Background } from './background-runner.ts';
+import type { Context, Task } from './task-types.ts';
+
+export interface CatchUpPort {
+  /** Returns the size of the relay log while a catch-up receives transactions, and otherwise 0. */
+  relayLogBytes(): Promise<number>;
+  stopReceiver(): Promise<void>;
+}
+
+/**
+ * The relay log always has room for two files of max_relay_log_size, because only whole files are deleted.
+ */
+const SLACK_BYTES = 32 << 20;
+
+export function limitingCatchUpRelayLog({ published }: Context, port: CatchUpPort): Task {
+  const check = new Background();
+
+  return ({ state }) => {
+    const result = check.take();
+    if (result?.ok === false) throw result.error;
+    const volume = published('storage');
+    if (state !== 'OFFLINE' || !volume || check.isRunning) return;
+    check.start(async () => {
+      if ((await port.relayLogBytes()) > volume.bytes / 10 + SLACK_BYTES) await port.stopReceiver();
+    });
+  };
+}
