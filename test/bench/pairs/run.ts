@@ -93,7 +93,8 @@ export async function withLedger<Value>(
   rmSync(suite().dumps, { recursive: true, force: true });
   return await inLoggedNamespace(tell, async (at, cleanup) => {
     const store = await s3In(at);
-    await createMysql(at, store, await memberNodes(), memory, { ...more, ...placed, config });
+    const spec = { ...more, ...placed, config: { ...more.config, ...config } };
+    await createMysql(at, store, await memberNodes(), memory, spec);
     const workload = cleanup.use(await clusterWorkload(at, seed));
     tell(await workload.start(tables));
     const ledger = cleanup.use(await openLedger(at));
