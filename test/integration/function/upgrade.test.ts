@@ -26,9 +26,9 @@ const copy = new Copy(ROOT);
 copy.remove({
   name: 'next',
   against: '',
-  file: 'src/controller/desired/pod-template.ts',
-  find: 'const GRACE_SECONDS = 120;',
-  replace: 'const GRACE_SECONDS = 121;',
+  file: 'src/controller/desired/shutdown-time.ts',
+  find: 'const MIN_GRACE_SECONDS = 120;',
+  replace: 'const MIN_GRACE_SECONDS = 121;',
   killers: [],
 });
 const reconcileIn = async (root: string): Promise<typeof reconcile> =>

@@ -83,7 +83,7 @@ describe('a member that returns far behind', { skip: noMysqld || without('catch-
     await group.reconcileUntil('the status shows the catch-up', ({ message }) =>
       assert.match(
         message,
-        /db-0 is OFFLINE \(it catches up outside the group .* at least \d00 transactions/,
+        /db-0 is OFFLINE \(it catches up outside the group .* at least \d+00 transactions/,
       ),
     );
     await group.writesGoOn();
