@@ -18,7 +18,7 @@ import { readValue } from '../agent-protocol/agent-published-values.ts';
 import { canChooseForeignKeys } from '../config/foreign-keys-marker.ts';
 import { hasPreemptiveGc, setPreemptiveGc } from '../group/certification-gc.ts';
 import { cloneFromAny } from '../group/clone-from-donor.ts';
-import { RESET_CLONE_THRESHOLD } from '../group/clone-status-and-threshold.ts';
+import { setCloneThreshold } from '../group/clone-status-and-threshold.ts';
 import { type CommunicationStack, currentStack, newestStack } from '../group/communication-stack.ts';
 import { isFollowerGroup } from '../group/follower-group-uuids.ts';
 import { fenceBeforeStart, fencePrimary } from '../group/keep-primary-read-only.ts';
@@ -287,7 +287,7 @@ export class MysqlMembers implements Members {
       await this.#useStack(stack, member, access, session);
       if (group) {
         await setPreemptiveGc(session, group.hasPreemptiveGc);
-        await server.query(RESET_CLONE_THRESHOLD);
+        await server.query(setCloneThreshold(await executedOn(session), group.executed, access.groupName));
       }
       await endCatchUp(session);
       await start(session);
@@ -452,13 +452,15 @@ export class MysqlMembers implements Members {
   }
 
   /**
-   * Reads the settings and addresses that a joiner needs from the group. At least one seed must respond.
+   * Reads the settings, GTID set and addresses that a joiner needs from the group. At least one seed must
+   * respond.
    */
   async #readGroup(
     seeds: readonly Member[],
     access: Access,
   ): Promise<{
     stack: CommunicationStack;
+    executed: string;
     hasPreemptiveGc: boolean;
     adminEndpoints: readonly string[];
   }> {
@@ -466,6 +468,7 @@ export class MysqlMembers implements Members {
       this.#inShortSession(seed, access, undefined, async (session) => ({
         stack: await currentStack(session),
         hasPreemptiveGc: await hasPreemptiveGc(session),
+        executed: await executedOn(session),
         adminEndpoint: await adminEndpointOf(session),
       })),
     );

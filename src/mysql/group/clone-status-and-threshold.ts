@@ -3,7 +3,7 @@
  * determines when a joiner needs a clone.
  */
 
-import { contains, count, type GtidSet, isEmpty, parseGtidSet, subtract, union } from '../gtid.ts';
+import { contains, count, EMPTY, type GtidSet, isEmpty, parseGtidSet, subtract, union } from '../gtid.ts';
 import type { SuccessfulReport } from '../members-interface.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 import type { Row } from '../sql/queryable.ts';
@@ -114,3 +114,12 @@ export function clonesToJoin(own: GtidSet, donors: readonly Donor[], groupName: 
   if (![...withoutMarkers(missing).keys()].every(isOfGroup)) return true;
   return isEmpty(own) && count(missing) >= LONG_HISTORY;
 }
+
+/**
+ * Returns the statement that sets the clone threshold of a member as it enters the group. Only an empty
+ * member that needs a clone and could not get one outside is told to clone inside.
+ */
+export const setCloneThreshold = (joiner: string, group: string, groupName: string): string =>
+  joiner === '' && clonesToJoin(EMPTY, [{ executed: group }], groupName)
+    ? 'SET GLOBAL group_replication_clone_threshold = 1'
+    : RESET_CLONE_THRESHOLD;
