@@ -22,9 +22,9 @@ export interface BufferPoolPort {
 
 /** A member counts as warm at the latest this long after its server has started. */
 const MAX_WARM_UP_SECONDS = 3_600;
-/** The interval at which the list is saved for a crash, and for the members that clone this one. */
+/** The interval between dumps of the buffer pool. A crashed server and a new clone load the last dump. */
 const SAVE_EVERY_MS = 3_600_000;
-/** The list is saved only after this many new pages, so that an idle server writes nothing. */
+/** The buffer pool is dumped only after this many new pages, so that an idle server writes nothing. */
 const MIN_NEW_PAGES = 1_000;
 const STEP_PERCENT = 10;
 
@@ -43,7 +43,7 @@ export function keepingBufferPoolWarm({ publish }: Context, port: BufferPoolPort
   async function saveIfChanged({ now }: Tick): Promise<void> {
     saved = { ...saved, at: now };
     const { loaded, newPages } = await port.read();
-    // A list that is saved during the load would replace the complete one.
+    // A dump of a buffer pool that is still loading would overwrite the complete dump with a part of it.
     if (loaded !== undefined || Math.abs(newPages - saved.newPages) < MIN_NEW_PAGES) return;
     await port.save();
     saved = { at: now, newPages };

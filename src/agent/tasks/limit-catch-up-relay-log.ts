@@ -3,6 +3,7 @@
  * log much faster than the member applies it. The reconciler starts the channel again when that is applied.
  */
 import { Background } from './background-runner.ts';
+import { maxRelayLogBytes } from './relay-log-limit.ts';
 import type { Context, Task } from './task-types.ts';
 
 export interface CatchUpPort {
@@ -10,11 +11,6 @@ export interface CatchUpPort {
   relayLogBytes(): Promise<number>;
   stopReceiver(): Promise<void>;
 }
-
-/**
- * The relay log always has room for two files of max_relay_log_size, because only whole files are deleted.
- */
-const SLACK_BYTES = 32 << 20;
 
 export function limitingCatchUpRelayLog({ published }: Context, port: CatchUpPort): Task {
   const check = new Background();
@@ -25,7 +21,7 @@ export function limitingCatchUpRelayLog({ published }: Context, port: CatchUpPor
     const volume = published('storage');
     if (state !== 'OFFLINE' || !volume || check.isRunning) return;
     check.start(async () => {
-      if ((await port.relayLogBytes()) > volume.bytes / 10 + SLACK_BYTES) await port.stopReceiver();
+      if ((await port.relayLogBytes()) > maxRelayLogBytes(volume.bytes)) await port.stopReceiver();
     });
   };
 }

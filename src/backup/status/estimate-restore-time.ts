@@ -9,14 +9,16 @@ import type { ArchiverStatus } from './archiver-status.ts';
 type BackupStatus = NonNullable<MysqlStatus['backup']>;
 export type RestoreTiming = NonNullable<BackupStatus['restoreTiming']>;
 
-/** The rates that apply until a verification has measured them. */
+/** The speeds of download and binary log replay that are assumed until a verification has measured them. */
 const ASSUMED = {
   dataBytesPerSecond: 80e6,
   logBytesPerSecond: 10e6,
   transactionsPerSecond: 3_000,
   otherSeconds: 30,
 };
-/** The shortest replay from which a rate is taken. In a shorter one, the fixed costs dominate. */
+/**
+ * The shortest binary log replay that counts as a measurement of its speed. A shorter one is mostly startup.
+ */
 const MIN_LOG_MILLIS = 5_000;
 
 export interface RestoreTime {

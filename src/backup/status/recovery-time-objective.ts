@@ -8,7 +8,10 @@ type Backup = NonNullable<NonNullable<MysqlStatus['backup']>['lastSuccessfulBack
 
 /** The default of spec.backup.onLogGrowth.minInterval. */
 export const MIN_INTERVAL = '1h';
-/** The share of the time for the log at which a backup is due. The rest covers the delay until it starts. */
+/**
+ * A backup is due when the replay of the binary log would take this share of the time that the objective
+ * leaves for it. The rest covers the delay until that backup starts.
+ */
 const DUE_AT_SHARE = 0.9;
 
 export interface Outlook {

@@ -20,7 +20,7 @@ const CHUNK_MIB = 128;
 const MAX_POOL_MIB = 65_536;
 /** The MiB that a Job's mysqld takes beside its buffer pool, with a few hundred tables. */
 const SERVER_MIB = { backup: 240, replay: 340 };
-/** The memory for each byte of the buffer pool, which includes InnoDB's own structures for it. */
+/** The ratio of the memory that a buffer pool uses to its configured size. InnoDB adds control structures. */
 const POOL_OVERHEAD = 1.125;
 
 /** What decides the size of a Job's mysqld, besides the spec. */

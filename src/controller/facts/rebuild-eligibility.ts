@@ -85,9 +85,15 @@ export function cloneObstacle(view: RespondingMember, { primary }: Facts): strin
 export const hasJustFailedToClone = ({ report }: MemberView): boolean =>
   report?.failedClone !== undefined && report.failedClone.secondsAgo < CLONE_RETRY_SECONDS;
 
+/** Returns the bytes on the member's volume apart from binary logs, or undefined if they are unknown. */
+export function dataBytesOf(view: MemberView | undefined): number | undefined {
+  const volume = readValue(view?.report?.agent, 'storage');
+  return volume && (volume.bytes * (volume.usedPercent - volume.binlogPercent)) / 100;
+}
+
 function lacksRoom(view: MemberView, primary: MemberView): boolean {
-  const [own, donor] = [view, primary].map(({ report }) => readValue(report?.agent, 'storage'));
-  return !!own && !!donor && own.bytes < (donor.bytes * (donor.usedPercent - donor.binlogPercent)) / 100;
+  const own = readValue(view.report?.agent, 'storage');
+  return !!own && own.bytes < (dataBytesOf(primary) ?? 0);
 }
 
 const UNPROVEN_PRIMARY = 'the primary is not known to have the rows that clients saw';

@@ -1,12 +1,7 @@
 /** Decides when a follower's relay log is full, and when it may be discarded. */
 import { contains, sameGtids, subtract } from '../../../mysql/gtid.ts';
+import { maxRelayLogBytes } from '../relay-log-limit.ts';
 import type { Address, ChannelStatus, FollowerStatus, SourceStatus } from './io-interface.ts';
-
-/**
- * The amount by which the relay log may exceed a tenth of the volume, which is two files of
- * max_relay_log_size.
- */
-const SLACK_BYTES = 32 << 20;
 
 /**
  * The two numbers of ER_SLAVE_RELAY_LOG_READ_FAILURE: the one sent to clients and the one in the error log.
@@ -22,7 +17,7 @@ export const hasUnapplied = ({ channel, executed }: FollowerStatus): boolean =>
  */
 export const isRelayLogFull = (member: FollowerStatus, volumeBytes: number): boolean =>
   volumeBytes > 0 &&
-  (member.channel?.relayLogBytes ?? 0) > volumeBytes / 10 + SLACK_BYTES &&
+  (member.channel?.relayLogBytes ?? 0) > maxRelayLogBytes(volumeBytes) &&
   hasUnapplied(member);
 
 export const isSetUpFor = ({ address, isFiltered }: ChannelStatus, wanted: Address): boolean =>

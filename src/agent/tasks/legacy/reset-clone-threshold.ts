@@ -7,7 +7,7 @@
 import type { Task } from '../task-types.ts';
 
 export interface CloneThresholdPort {
-  /** Resets the threshold if the server has one that differs from the default. */
+  /** Resets group_replication_clone_threshold to its default, if an earlier join has lowered it. */
   reset(): Promise<void>;
 }
 

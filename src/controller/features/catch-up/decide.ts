@@ -1,5 +1,4 @@
 /** The rules that end a catch-up, or that take a member out of its group for one. */
-import { readValue } from '../../../mysql/agent-protocol/agent-published-values.ts';
 import { optionLines } from '../../../mysql/config/validate-and-render-options.ts';
 import { contains, parseGtidSet } from '../../../mysql/gtid.ts';
 import { names } from '../../decide/message-parts.ts';
@@ -9,7 +8,7 @@ import { isCloneUnderWay } from '../../facts/clones-in-progress.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { runningPods } from '../../facts/finished-job-outcomes.ts';
 import { isResponding, type RespondingMember } from '../../facts/member-view.ts';
-import { cloneObstacle, mayHoldUnlogged } from '../../facts/rebuild-eligibility.ts';
+import { cloneObstacle, dataBytesOf, mayHoldUnlogged } from '../../facts/rebuild-eligibility.ts';
 import { secondsLeftOf, secondsLeftOnAverage, secondsSpentOn } from './facts.ts';
 
 /** The assumed speed of a clone, which is a little below the throughput of a common cloud volume. */
@@ -21,13 +20,12 @@ const FAR_BEHIND = 10_000;
 
 /** Returns how long a clone of the primary would take, or infinity if the size of its data is unknown. */
 function cloneSecondsOf({ primary, spec }: Facts): number {
-  const volume = readValue(primary?.report?.agent, 'storage');
-  if (!volume) return Number.POSITIVE_INFINITY;
+  const dataBytes = dataBytesOf(primary);
+  if (dataBytes === undefined) return Number.POSITIVE_INFINITY;
   const limits = optionLines(spec.config, ['clone_max_data_bandwidth', 'clone_max_network_bandwidth'])
     .map((line) => Number(line.replace(/\D/g, '')))
     .filter((limit) => limit > 0);
-  const dataMib = ((volume.bytes / 2 ** 20) * (volume.usedPercent - volume.binlogPercent)) / 100;
-  return dataMib / Math.min(CLONE_MIB_PER_SECOND, ...limits);
+  return dataBytes / 2 ** 20 / Math.min(CLONE_MIB_PER_SECOND, ...limits);
 }
 
 /**
