@@ -2,12 +2,12 @@
 
 import { crawl, cutLink, hang } from '../e2e/support/ailments.ts';
 import type { E2eTest } from '../e2e/support/e2e.ts';
-import { local } from '../e2e/support/members.ts';
 import {
   type AilingOptions,
   membersOf,
   type Outcome,
   type Placed,
+  scaleFlowControl,
   underWrites,
   untilWhole,
   type Writes,
@@ -20,8 +20,6 @@ const BEFORE = 6;
 const FAULT = 40;
 /** Half of the writes count as back once they have been so for this many seconds. */
 const SUSTAINED = 3;
-/** Flow control begins at this queue length instead of 25,000, which these clients would not reach. */
-const THRESHOLD = 1_000;
 
 type Fault = (members: [Placed, Placed, Placed]) => Promise<unknown>;
 
@@ -75,9 +73,7 @@ async function ofPrimaryAndLinks(at: E2eTest, writes: Writes) {
 
 async function ofSecondary(at: E2eTest, writes: Writes) {
   await untilWhole(at);
-  for (const { pod } of await membersOf(at))
-    for (const stage of ['applier', 'certifier'])
-      await local(at, pod, `SET PERSIST group_replication_flow_control_${stage}_threshold = ${THRESHOLD}`);
+  await scaleFlowControl(at);
   const secondaryCrawls = await shareOfWrites(at, writes, ([, { node }]) => crawl(node, FAULT));
   const secondaryHangs = await shareOfWrites(at, writes, ([, { node }]) => hang(node, FAULT));
   await forgetActs(at);

@@ -47,6 +47,13 @@ export async function membersOf(at: E2eTest): Promise<[Placed, Placed, Placed]> 
   return [first, second, third];
 }
 
+/** Lets flow control begin at a queue of 1,000 instead of 25,000, which these clients would not reach. */
+export async function scaleFlowControl(at: E2eTest): Promise<void> {
+  for (const { pod } of await membersOf(at))
+    for (const stage of ['applier', 'certifier'])
+      await local(at, pod, `SET PERSIST group_replication_flow_control_${stage}_threshold = 1000`);
+}
+
 /** The acknowledged writes of some clients. All times are in milliseconds since 1970. */
 export interface Writes {
   rate(from: number, until: number): number;

@@ -20,6 +20,7 @@ import { playEndurance } from './endurance.ts';
 import { eventToFirstWrite } from './first-write.ts';
 import { costOfKill } from './kill.ts';
 import { containerMemory } from './kubelet-stats.ts';
+import { LARGE_PARTS, playLarge } from './large.ts';
 import {
   AILING_KINDS,
   assertFitsVolumes,
@@ -92,6 +93,11 @@ into the namespace ${NAMESPACE} and leaves it there.
   --ailing            for pairs and endurance: also volumes that hang or crawl, and cut links; needs CLUSTER_AIL
   --only ailing       only the writes during each of these, --rounds times (3); needs four nodes, CLUSTER_POWER and CLUSTER_AIL
   --only overload     only whether the operator kills or moves anything in --minutes of overload, with pauses of all volumes; needs the same
+  --only catch-up     only how a secondary with 1 GB returns after 102,400 commits, and the writes meanwhile; needs the same
+  --only long-clone   only whether a clone of --minutes completes beside 4 MB of binary log a second; needs four nodes
+  --only warm-rollout only the reads during a rolling update on slow volumes; needs four nodes and CLUSTER_AIL
+  --only tenfold      only the time and memory of a rolling update, a lost volume, a backup and a restore, with --gb and a tenth of it;
+                      needs --s3-image, CLUSTER_NODE, and free disk for six times --gb
   --config NAME=VALUE an entry of spec.config for pairs, failover and endurance; may be repeated
   --without-knative   install the operator without Knative, for the parts that have the workload
   --seed TEXT         from which they and the workload are drawn (1)
@@ -160,6 +166,7 @@ const PARTS = [
   'soak',
   'endurance',
   ...AILING_PARTS,
+  ...LARGE_PARTS,
 ];
 const ALIASES = new Map<string | undefined, string>([
   ['wake', 'sleep'],
@@ -172,6 +179,7 @@ const PARTS_WITH_S3 = new Set<string | undefined>([
   'failover',
   'soak',
   'endurance',
+  'tenfold',
 ]);
 
 const OPTIONS = {
@@ -249,18 +257,22 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
     );
   }
   const part = String(values.only);
-  if ([...POOLER_PARTS, ...AILING_PARTS].includes(part)) {
-    const isOfPooler = POOLER_PARTS.includes(part);
-    const dumps = join(work, isOfPooler ? 'pooler' : 'ailing');
+  const options = { rounds, minutes, gigabytes, seed: values.seed, tell };
+  const scene = [
+    { name: 'pooler', parts: POOLER_PARTS, play: () => playPooler(part, rounds, tell) },
+    { name: 'ailing', parts: AILING_PARTS, play: () => playAiling(part, options) },
+    { name: 'large', parts: LARGE_PARTS, play: () => playLarge(part, options) },
+  ].find((one) => one.parts.includes(part));
+  if (scene) {
+    const dumps = join(work, scene.name);
     process.env.CLUSTER_SUITE = JSON.stringify({
       image,
       mysqlImage,
+      s3Image,
       log: join(dumps, 'function.log'),
       dumps,
     });
-    const { figures, missed } = await (isOfPooler
-      ? playPooler(part, rounds, tell)
-      : playAiling(part, { rounds, minutes, seed: values.seed, tell }));
+    const { figures, missed } = await scene.play();
     return conclude(values, figures, JSON.stringify(figures, undefined, 2), missed);
   }
   const waits =

@@ -5,7 +5,8 @@
  * - `disk add CLASS NODE GB` offers a block device on the node as a volume of that class.
  * - `disk remove CLASS NODE` removes that device.
  * - `disk hang CLASS NODE SECONDS` lets the device complete no write.
- * - `disk slow CLASS NODE SECONDS write_iops N` lets it complete N writes a second for each container.
+ * - `disk slow CLASS NODE SECONDS write_iops N` lets it complete N writes a second for each container, and
+ *   `read_iops` does the same for reads. SIGTERM ends the limit early.
  * - `lose NAMESPACE/POD SECONDS PERCENT ADDRESS` drops that share of the packets from the address.
  */
 import { Misused } from '../../../src/tools/script-cli-runner.ts';
@@ -23,6 +24,10 @@ export const hang = (node: string, seconds: number): Promise<string> =>
 
 export const crawl = (node: string, seconds: number, iops: number = CRAWLING_IOPS): Promise<string> =>
   ail.run('disk', 'slow', CLASS, node, `${Math.ceil(seconds)}`, 'write_iops', `${iops}`);
+
+/** Limits the node's volume until the result is disposed of, or for an hour. */
+export const slowDown = (node: string, limit: 'read_iops' | 'write_iops', iops: number): AsyncDisposable =>
+  ail.start('disk', 'slow', CLASS, node, '3600', limit, `${iops}`);
 
 /** Drops all packets that `from` sends to `pod`. */
 export async function cutLink(at: E2eTest, pod: string, from: string, seconds: number): Promise<string> {

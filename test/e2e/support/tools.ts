@@ -3,13 +3,16 @@
  * that need a missing command are skipped.
  */
 
-import { execFile } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { missing } from '../../support/requires.ts';
 
 interface Tool {
   /** The skip reason for node:test, or undefined if the command is configured. */
   readonly missing: string | undefined;
   readonly run: (...args: readonly string[]) => Promise<string>;
+  /** Starts the command, and ends it with SIGTERM when the result is disposed of. */
+  readonly start: (...args: readonly string[]) => AsyncDisposable;
 }
 
 /** The timeout of a command, in seconds. */
@@ -29,6 +32,16 @@ function tool(variable: string): Tool {
             : resolve(out),
         );
       }),
+    start(...args) {
+      const child = spawn('sh', ['-c', `exec ${command} "$@"`, 'sh', ...args], { stdio: 'ignore' });
+      const ended = once(child, 'exit');
+      return {
+        async [Symbol.asyncDispose]() {
+          if (!child.kill()) throw new Error(`${variable} ${args.join(' ')} has ended too early`);
+          await ended;
+        },
+      };
+    },
   };
 }
 
