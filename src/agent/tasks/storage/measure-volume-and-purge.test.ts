@@ -87,6 +87,24 @@ test('binlog readers that block a purge are disconnected only when the volume is
   assert.deepEqual(member.logs, [3, 4]);
 });
 
+test('many binlogs are purged about 1 GiB at a time, up to the one that is in use, so that commits never wait for long', async () => {
+  const purgesWith = async (inUse: number) => {
+    const targets: number[] = [];
+    const logs = Array.from({ length: 30 }, (_, index) => index + 1);
+    const { member, run, held } = aMember(logs, {
+      async purgeBefore(log) {
+        targets.push(log);
+        member.logs = member.logs.filter((number) => number >= Math.min(log, inUse));
+        return log > inUse ? 'in use' : 'purged';
+      },
+    });
+    await run.ticks(2, PRIMARY);
+    return [targets, member.logs[0], held()];
+  };
+  assert.deepEqual(await purgesWith(30), [[12, 23, 29], 29, undefined]);
+  assert.deepEqual(await purgesWith(15), [[12, 23], 15, 'refused']);
+});
+
 test('the agent fits max_binlog_size and the undo log limit to the volume, unless the user has set them or the volume is full', async () => {
   const sizesOf = async (freeMib: number, config = {}) => {
     const { member, run } = aMember([1], { settings: () => storageSettings(1_000 * MIB, undefined, config) });

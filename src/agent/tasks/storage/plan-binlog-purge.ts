@@ -50,7 +50,7 @@ export interface PurgePlan {
 }
 
 /** Returns how many of the oldest logs must be purged to free `bytes`. The active log is never counted. */
-function countToFree(logs: readonly BinaryLog[], bytes: number): number {
+export function countToFree(logs: readonly BinaryLog[], bytes: number): number {
   let count = 0;
   for (let left = bytes; left > 0 && count < logs.length - 1; count += 1) left -= logs[count]?.size ?? 0;
   return count;

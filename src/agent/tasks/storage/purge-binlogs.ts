@@ -7,6 +7,7 @@ import { messageOf } from '../../../util/error-message.ts';
 import type { Context } from '../task-types.ts';
 import {
   countLogsDueForPurge,
+  countToFree,
   type Obstacles,
   type PurgeInput,
   type PurgePlan,
@@ -35,6 +36,11 @@ interface Purged {
 
 /** How long to wait for disconnected readers to release their binary logs. */
 const READER_EXIT_WAIT_MS = 100;
+/**
+ * The bytes after which a purge goes on with a new statement. While a statement deletes files, the server
+ * cannot start a new binary log, and every commit waits once the active one is full.
+ */
+const BYTES_PER_STATEMENT = 1_024 * MIB;
 
 export async function purgeLogs(
   context: Context,
@@ -68,6 +74,15 @@ async function obstaclesOf({ log }: Context, port: PurgePort): Promise<Obstacles
   }
 }
 
+/** Purges the oldest `count` logs in steps, and stops at the first one that is in use. */
+async function purgeInSteps(port: PurgePort, { logs }: Volume, count: number): Promise<'purged' | 'in use'> {
+  for (let done = 0; done < count; ) {
+    done = Math.min(count, done + countToFree(logs.slice(done), BYTES_PER_STATEMENT));
+    if ((await port.purgeBefore(logs[done]?.number ?? 0)) === 'in use') return 'in use';
+  }
+  return 'purged';
+}
+
 async function carryOut(
   { log, clock }: Context,
   port: PurgePort,
@@ -78,7 +93,7 @@ async function carryOut(
   const numberAt = ({ logs }: Volume, index: number): number => logs[index]?.number ?? 0;
   const keep = numberAt(before, count);
   const attempt = async () => {
-    const result = await port.purgeBefore(keep).catch((error: unknown) => ({ error }));
+    const result = await purgeInSteps(port, before, count).catch((error: unknown) => ({ error }));
     return { result, volume: await measure() };
   };
 
