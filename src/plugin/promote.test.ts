@@ -159,3 +159,15 @@ test('`kubectl mysql promote` keeps waiting through transient states, and while 
   ])
     assert.equal(obstacleInState(mysql, String) ?? obstacleInComparison(mysql, String), undefined);
 });
+
+test('`kubectl mysql promote` still waits for a comparison after a week', async (t) => {
+  const comparing = aMysql('Promoting', { comparison: { state: 'Comparing', percent: 50 } });
+  const replies = [comparing, comparing, aMysql('Healthy', { promotedAt: 'now' })];
+  let now = 0;
+  t.mock.method(performance, 'now', () => now);
+  async function json<Value>(): Promise<Value> {
+    now += 7 * 86_400_000;
+    return replies.shift() as Value;
+  }
+  assert.match(await promote({ ...aCluster(comparing), json }, 'db'), /is promoted/);
+});

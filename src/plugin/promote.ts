@@ -17,11 +17,6 @@ import {
 } from './promote-obstacles.ts';
 
 /**
- * How long to wait for a promotion. That includes comparing all rows, and waiting for the user to make the
- * source read-only.
- */
-const PROMOTION_TIMEOUT_SECONDS = 24 * 3_600;
-/**
  * The largest value of --writers-stopped. It equals the maximum of writersStoppedSeconds in crds/mysql.yaml.
  */
 const MAX_WRITERS_STOPPED_SECONDS = 3_600;
@@ -63,7 +58,8 @@ export async function promote(kubectl: Cluster, name: string, options: PromoteOp
   }
   const { status } = await waitFor({
     read,
-    seconds: PROMOTION_TIMEOUT_SECONDS,
+    // The wait has no limit, because it includes the comparison of all rows, which can take days.
+    seconds: Number.POSITIVE_INFINITY,
     isDone(live) {
       if (isPromoted(live) && conditionOf(live.status, 'Available')?.reason === 'PrimaryWritable')
         return live;
