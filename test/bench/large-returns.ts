@@ -1,5 +1,5 @@
 /** Measures how a member returns to a busy group: from the binary log, or by a long clone. */
-import { slowDown } from '../e2e/support/ailments.ts';
+import { crawl } from '../e2e/support/ailments.ts';
 import type { E2eTest } from '../e2e/support/e2e.ts';
 import { kubectl } from '../e2e/support/kubectl.ts';
 import { local, restarts } from '../e2e/support/members.ts';
@@ -15,8 +15,8 @@ import { assertSameTables, follow, loseVolume, withData } from './large-scene.ts
 import { patch } from './pairs/mysql.ts';
 
 const MISSED_COMMITS = 102_400;
-/** The writes a second that the returning member's volume completes. */
-const JOINER_IOPS = 300;
+/** The returning member's volume is first so slow that it applies less than the clients write. */
+const THROTTLE = { iops: 300, seconds: 60 };
 const LOG_MEGABYTES_PER_SECOND = 4;
 const CLONE_MIB_PER_SECOND = 1;
 const TAINT = 'mysql-operator-test/away';
@@ -42,18 +42,22 @@ export async function catchUp(at: E2eTest, storage: object, { tell }: AilingOpti
       await using _away = await keepAway(at, pod, node);
       await start('commit', MISSED_COMMITS).ended;
     }
-    await using _slow = slowDown(node, 'write_iops', JOINER_IOPS);
     const began = Date.now();
-    await follow(at, tell, async () => true);
-    const seconds = (Date.now() - began) / 1_000;
-    return { before, seconds, shareOfCommits: writes.rate(began, Date.now()) / before };
+    await Promise.all([crawl(node, THROTTLE.seconds, THROTTLE.iops), follow(at, tell, async () => true)]);
+    return {
+      before,
+      seconds: (Date.now() - began) / 1_000,
+      shareWhileThrottled: writes.rate(began, began + THROTTLE.seconds * 1_000) / before,
+      shareOfCommits: writes.rate(began, Date.now()) / before,
+    };
   });
   await assertSameTables(at, 3, 'counters', 'padding');
   const commits = Number(await local(at, pod, 'SELECT SUM(count) FROM orders.counters'));
   const missed = [
     commits !== MISSED_COMMITS && `the member has ${commits} of the ${MISSED_COMMITS} commits`,
     (await local(at, pod, CLONED_AT)) !== clonedBefore && 'the member was cloned',
-    figures.shareOfCommits < 0.8 && 'the catch-up has slowed the primary',
+    Math.min(figures.shareWhileThrottled, figures.shareOfCommits) < 0.8 &&
+      'the catch-up has slowed the primary',
   ];
   return { figures, missed: missed.filter((text) => text !== false) };
 }

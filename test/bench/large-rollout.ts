@@ -1,6 +1,6 @@
 /** Measures the reads during a rolling update, on volumes that read slowly. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { slowDown } from '../e2e/support/ailments.ts';
+import { slowReads } from '../e2e/support/ailments.ts';
 import type { E2eTest } from '../e2e/support/e2e.ts';
 import { type AilingOptions, createGroup, membersOf, type Outcome } from './ailing-scene.ts';
 import { rollOut, withData } from './large-scene.ts';
@@ -19,7 +19,7 @@ export async function warmRollout(at: E2eTest, storage: object, { tell }: Ailing
     (1_000 * reads.times.filter((time) => time > from && time <= from + WINDOW_MS).length) / WINDOW_MS;
   await pause(WINDOW_MS);
   await using limits = new AsyncDisposableStack();
-  for (const { node } of await membersOf(at)) limits.use(slowDown(node, 'read_iops', READ_IOPS));
+  for (const { node } of await membersOf(at)) limits.use(slowReads(node, READ_IOPS));
   await pause(WINDOW_MS);
   const began = Date.now();
   await rollOut(at, tell);

@@ -1,4 +1,4 @@
-/** Runs the benchmarks of large, busy databases. Slow volumes and slow clones stand in for most of the data. */
+/** Runs the benchmarks of large, busy databases. Slow volumes and clones stand in for most of the data. */
 import { Misused } from '../../src/tools/script-cli-runner.ts';
 import { ailingVolumes } from '../e2e/support/ailments.ts';
 import { inLoggedNamespace } from '../e2e/support/logged-namespace.ts';

@@ -25,9 +25,9 @@ export const hang = (node: string, seconds: number): Promise<string> =>
 export const crawl = (node: string, seconds: number, iops: number = CRAWLING_IOPS): Promise<string> =>
   ail.run('disk', 'slow', CLASS, node, `${Math.ceil(seconds)}`, 'write_iops', `${iops}`);
 
-/** Limits the node's volume until the result is disposed of, or for an hour. */
-export const slowDown = (node: string, limit: 'read_iops' | 'write_iops', iops: number): AsyncDisposable =>
-  ail.start('disk', 'slow', CLASS, node, '3600', limit, `${iops}`);
+/** Limits the reads of the node's volume until the result is disposed of, or for an hour. */
+export const slowReads = (node: string, iops: number): AsyncDisposable =>
+  ail.start('disk', 'slow', CLASS, node, '3600', 'read_iops', `${iops}`);
 
 /** Drops all packets that `from` sends to `pod`. */
 export async function cutLink(at: E2eTest, pod: string, from: string, seconds: number): Promise<string> {
