@@ -29,6 +29,11 @@ test('a backup is due earlier when data and binlog together approach the volume 
   assert.deepEqual([dueAfter(60, 11), dueAfter(60, 13), dueAfter(85, 1)], [undefined, 60, undefined]);
 });
 
+test('binlog growth does not let long backups follow each other without a pause', () => {
+  const lastSuccessfulBackup = { name: 'last', time, bytes: 1, seconds: 11 * 3_600 };
+  assert.equal(dueAfter(70, 6, {}, { lastSuccessfulBackup }), 22 * 60);
+});
+
 test('after a failed backup, binlog growth makes the next backup due only when minInterval has passed', () => {
   assert.equal(dueAfter(10, 11, {}, { lastFailedBackup: { time: '2026-01-01T05:00:00Z' } }), 360);
 });

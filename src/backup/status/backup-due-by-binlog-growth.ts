@@ -51,5 +51,8 @@ export function growthBackupDueAt(
   const time = restoreTimeOf(mysql.status?.backup ?? {}, archive);
   const isDueForObjective = time && outlookOf(mysql.spec.backup, good, time, now)?.isBackupDue;
   if (logBytes <= Math.min(dataBytes, room) && !isDueForObjective) return undefined;
-  return Math.max(millisOf(good.time), millisOf(bad?.time)) + durationOf(minInterval);
+  const earliest = Math.max(millisOf(good.time), millisOf(bad?.time)) + durationOf(minInterval);
+  // The log that is written during a long upload can make the next backup due at once. A pause as long as the
+  // backup keeps them from running all the time. An objective has its own guard against that.
+  return isDueForObjective ? earliest : Math.max(earliest, millisOf(good.time) + 2_000 * good.seconds);
 }
