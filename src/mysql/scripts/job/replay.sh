@@ -38,7 +38,7 @@ replay_speed_options() {
   echo "loose_innodb_redo_log_capacity = $(between 100 "$(redo_mib "$mib")" $(((free) / 10)))M"
   # Flush pages only when the redo log or the buffer pool fills up, and with few syncs.
   lines 'innodb_max_dirty_pages_pct_lwm = 0' 'loose_innodb_doublewrite_pages = 128'
-  ! can_apply_in_parallel || echo "replica_parallel_workers = $(between 4 "$(between 4 32 $((mib / 256)))" $((4 * $(cpu_count))))"
+  workers_option "$mib"
 }
 
 # Loads the time zone tables if they are empty. The log refers to time zones by name, and the backup may have

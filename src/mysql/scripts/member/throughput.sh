@@ -21,6 +21,12 @@ redo_mib() {
   between 100 16384 "$mib"
 }
 
+# workers_option MEMORY_MIB: Prints the my.cnf line for the number of applier workers. There are more workers
+# than cores, because they mostly wait for the disk, and simultaneous commits share one sync.
+workers_option() {
+  ! can_apply_in_parallel || echo "replica_parallel_workers = $(between 4 "$(between 4 32 $(($1 / 256)))" $((4 * $(cpu_count))))"
+}
+
 throughput_options() {
   local limit mib
   # With few cores, handing each commit to the log writer threads costs more than it saves.
@@ -30,7 +36,5 @@ throughput_options() {
   # Omit innodb_redo_log_capacity if it would override one of these settings in spec.config.
   [[ $(<"$CONFIG/my.cnf") =~ innodb_(log_file_size|log_files_in_group|dedicated_server) ]] ||
     echo "loose_innodb_redo_log_capacity = $(redo_mib "$mib")M"
-  # Use more applier workers than cores. They mostly wait for the disk, and simultaneous commits share one
-  # sync.
-  ! can_apply_in_parallel || echo "replica_parallel_workers = $(between 4 "$(between 4 32 $((mib / 256)))" $((4 * $(cpu_count))))"
+  workers_option "$mib"
 }
