@@ -22,6 +22,11 @@ const MAX_POOL_MIB = 65_536;
 const SERVER_MIB = { backup: 240, replay: 340 };
 /** The ratio of the memory that a buffer pool uses to its configured size. InnoDB adds control structures. */
 const POOL_OVERHEAD = 1.125;
+/**
+ * The memory request of a Job's mysqld if the spec names no memory limit. A LimitRange may then set a limit
+ * as low as 512Mi, and Kubernetes refuses a pod that requests more than its limit.
+ */
+const REQUEST_WITHOUT_LIMIT = '384Mi';
 
 /** What decides the size of a Job's mysqld, besides the spec. */
 export interface JobWork {
@@ -30,9 +35,8 @@ export interface JobWork {
   readonly scratchBytes: number;
 }
 
-/** Returns the members' memory limit in MiB. Without one, the scripts assume 1 GiB. */
-const limitMib = ({ resources }: MysqlSpec): number =>
-  (quantity(resources?.limits?.memory ?? '1Gi') ?? 0) / MIB;
+/** Returns the members' memory limit in MiB, or 0 if the spec names none. */
+const limitMib = ({ resources }: MysqlSpec): number => (quantity(resources?.limits?.memory ?? 0) ?? 0) / MIB;
 
 /**
  * Returns the MiB of the buffer pool of a mysqld on a scratch volume. A replay gets the same as in a restore
@@ -48,13 +52,14 @@ function poolMib(spec: MysqlSpec, { kind, scratchBytes }: JobWork): number {
 
 /** Returns the memory that such a mysqld uses once its buffer pool is full. */
 function serverMemory(spec: MysqlSpec, work: JobWork): string {
+  if (!limitMib(spec)) return REQUEST_WITHOUT_LIMIT;
   const beside = SERVER_MIB[work.kind === 'backup' ? 'backup' : 'replay'];
   return `${Math.floor(Math.min(poolMib(spec, work) * POOL_OVERHEAD + beside, limitMib(spec)))}Mi`;
 }
 
 /** Returns the variable that keeps the buffer pool within the request of `jobResources`, if one is needed. */
 export const poolEnv = (spec: MysqlSpec, work: JobWork): readonly EnvVar[] =>
-  spec.resources && !spec.jobPodTemplate?.resources && work.kind !== 'restore'
+  limitMib(spec) && !spec.jobPodTemplate?.resources && work.kind !== 'restore'
     ? [{ name: 'MYSQL_POOL_MIB', value: `${poolMib(spec, work)}` }]
     : [];
 

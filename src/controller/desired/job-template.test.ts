@@ -116,3 +116,13 @@ test('a restore goes on from an earlier download after a change of its resources
   assert.notEqual(idOf('a', { restore: { backup: 'other' } }), idOf('a', {}));
   assert.notEqual(idOf('b', {}), idOf('a', {}));
 });
+
+test("without a memory limit in the spec, a verification fits a LimitRange's default limit of 512Mi, and sizes its buffer pool from that limit", () => {
+  const backup = { store: { bucket: 'backups' } };
+  const { mysql } = aCluster({ backup, resources: { requests: { memory: '512Mi' } } }).observed();
+  const { initContainers } =
+    verifyJob(mysql, backup, 'operator:1').spec?.jobTemplate.spec?.template.spec ?? {};
+  const { env, resources } = initContainers?.find(({ name }) => name === 'adopt') ?? {};
+  assert.equal(resources?.requests?.memory, '384Mi');
+  assert.ok(env?.every(({ name }) => name !== 'MYSQL_POOL_MIB'));
+});
