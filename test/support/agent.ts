@@ -15,6 +15,7 @@ export const PRIMARY: Status = { ...ONLINE, role: 'PRIMARY' };
 export const SECONDARY: Status = { ...ONLINE, role: 'SECONDARY' };
 export const STANDALONE: Status = { ...PRIMARY, total: 1, standalone: true };
 export const OFFLINE: Status = { ...ONLINE, state: 'OFFLINE', role: undefined, total: 1 };
+export const CATCHING_UP: Status = { ...OFFLINE, isCatchingUp: true };
 export const DOWN: Status = { ...OFFLINE, state: 'DOWN', total: 0, version: '' };
 
 const drained = () => new Promise(setImmediate);

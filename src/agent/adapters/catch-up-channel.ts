@@ -1,5 +1,5 @@
 /** Reads and stops the receiver of the channel through which this member catches up with its group. */
-import { FOR_CATCH_UP, IS_CATCHING_UP } from '../../mysql/group/catch-up-state.ts';
+import { FOR_CATCH_UP } from '../../mysql/group/catch-up-state.ts';
 import { ignoreMissingChannel } from '../../mysql/group/pause-follower-channel.ts';
 import type { CatchUpPort } from '../tasks/limit-catch-up-relay-log.ts';
 import type { PodContext } from './shared-dependencies.ts';
@@ -11,7 +11,6 @@ export function catchUpPort({ server }: PodContext): CatchUpPort {
     );
   return {
     async relayLogBytes() {
-      if ((await server.value(`SELECT ${IS_CATCHING_UP}`)) !== '1') return 0;
       const [channel] = (await onChannel('SHOW REPLICA STATUS')) ?? [];
       return channel?.Replica_IO_Running === 'Yes' ? Number(channel.Relay_Log_Space) : 0;
     },

@@ -6,6 +6,7 @@ import { ARE_TEST_WRITES_REQUESTED } from '../../mysql/agent-protocol/disk-codec
 import { dialectFor } from '../../mysql/dialect-for-version.ts';
 import type { Dialect } from '../../mysql/dialects/dialect.ts';
 import { IS_PROBE_ANNOUNCED } from '../../mysql/group/admin-port-probe-sql.ts';
+import { IS_CATCHING_UP } from '../../mysql/group/catch-up-state.ts';
 import { IS_TAKING_OVER } from '../../mysql/group/detect-unfinished-election.ts';
 import { IS_STANDALONE } from '../../mysql/group/standalone.ts';
 import type { MemberRole, MemberState } from '../../mysql/members-interface.ts';
@@ -33,7 +34,7 @@ const IDLE_TIMEOUT_SECONDS = 60;
 
 const statusQuery = ({ ownRole }: Dialect): string =>
   `SELECT IFNULL(MAX(IF(MEMBER_ID = @@server_uuid, MEMBER_STATE, NULL)), 'OFFLINE') AS state, ${ownRole} AS role, COUNT(*) AS total,` +
-  ` ${IS_PROBE_ANNOUNCED} AS probe, ${ARE_TEST_WRITES_REQUESTED} AS vouch,` +
+  ` ${IS_PROBE_ANNOUNCED} AS probe, ${ARE_TEST_WRITES_REQUESTED} AS vouch, ${IS_CATCHING_UP} AS behind,` +
   ` SUM(MEMBER_STATE = 'ONLINE' AND MEMBER_ID <> @@server_uuid) AS peers,` +
   ` SUM(MEMBER_STATE = 'UNREACHABLE') AS unreachable, @@global.super_read_only AS readonly, ${IS_STANDALONE} AS marked FROM performance_schema.replication_group_members`;
 
@@ -94,6 +95,7 @@ export class LocalServer implements Sql, StatusPort, PublishPort {
       onlinePeers: Number(row?.peers ?? 0),
       standalone,
       isTakingOver,
+      isCatchingUp: row?.state === 'OFFLINE' && row.behind === '1',
       version: row ? this.version : '',
       connection: this.#connection,
     };

@@ -15,11 +15,11 @@ export interface CatchUpPort {
 export function limitingCatchUpRelayLog({ published }: Context, port: CatchUpPort): Task {
   const check = new Background();
 
-  return ({ state }) => {
+  return ({ isCatchingUp }) => {
     const result = check.take();
     if (result?.ok === false) throw result.error;
     const volume = published('storage');
-    if (state !== 'OFFLINE' || !volume || check.isRunning) return;
+    if (!isCatchingUp || !volume || check.isRunning) return;
     check.start(async () => {
       if ((await port.relayLogBytes()) > maxRelayLogBytes(volume.bytes)) await port.stopReceiver();
     });

@@ -28,6 +28,8 @@ export interface Status {
   readonly standalone: boolean;
   /** True if this member has been elected primary, but has not applied its backlog yet. */
   readonly isTakingOver?: boolean;
+  /** True if this member catches up outside its group (docs/adr/0058). Its state is then OFFLINE. */
+  readonly isCatchingUp?: boolean;
   /** The server's @@version, or an empty string while it is DOWN. */
   readonly version: string;
   /**

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DOWN, OFFLINE, PRIMARY, SECONDARY, TaskRun } from '../../../../test/support/agent.ts';
+import { CATCHING_UP, DOWN, OFFLINE, PRIMARY, SECONDARY, TaskRun } from '../../../../test/support/agent.ts';
 import { ArchiveProgress } from './archive-progress.ts';
 import { callingArchiver } from './call-archiver.ts';
 
@@ -89,6 +89,13 @@ test('a secondary that must soon purge binlogs calls the archiver, and counts as
   assert.equal(await callsIn(1, SECONDARY), 1);
   member.progress.newest = 11;
   assert.deepEqual([await callsIn(50, SECONDARY), member.progress.archivedBefore], [0, 9]);
+});
+
+test('a member that catches up outside its group learns which of its binlogs are archived, so that it can purge them', async () => {
+  const { member, callsIn } = aMember();
+  await callsIn(1, CATCHING_UP);
+  Object.assign(member.progress, { newest: 9, wantedBefore: 9 });
+  assert.deepEqual([await callsIn(50, CATCHING_UP), member.progress.archivedBefore], [1, 9]);
 });
 
 test('the agent does not mark binlogs as archived, and so safe to purge, if its call to the archiver failed or is unfinished, or if archiving was turned off meanwhile', async () => {

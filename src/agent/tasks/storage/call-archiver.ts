@@ -101,10 +101,11 @@ export function callingArchiver(
   return async (tick) => {
     const result = call.take();
     if (tick.isFull || result || isWanted()) hasArchive = port.hasArchive();
-    // Forget the progress if the member has left the group, where a clone may replace its logs. Also forget
-    // it if archiving is off, because the archiver then reports success without archiving.
-    const hasStayed =
-      (tick.state === 'ONLINE' || tick.state === 'RECOVERING') && tick.connection === connection;
+    // Forget the progress if the member no longer replicates from the group, because a clone may then replace
+    // its logs. Also forget it if archiving is off, because the archiver then reports success without
+    // archiving.
+    const isReplicating = tick.state === 'ONLINE' || tick.state === 'RECOVERING' || tick.isCatchingUp;
+    const hasStayed = isReplicating && tick.connection === connection;
     if (!hasArchive || !hasStayed) offeredBefore = progress.archivedBefore = progress.wantedBefore = 0;
     connection = tick.connection;
     if (result) take(result, tick.now);
