@@ -4,7 +4,7 @@ import { reconcile } from '../../../../test/support/agent-values.ts';
 import { aCluster, NOW, ownGtids, secondsAgo, steps, uuidOf } from '../../../../test/support/cluster.ts';
 import { ANNOTATION } from '../../../api/object-names-labels-and-ports.ts';
 import { writeValue } from '../../../mysql/agent-protocol/agent-published-values.ts';
-import type { SuccessfulReport } from '../../../mysql/members-interface.ts';
+import type { MemberState, SuccessfulReport } from '../../../mysql/members-interface.ts';
 import type { CatchUp } from './facts.ts';
 
 const group = aCluster().online().observed().access?.groupName;
@@ -53,6 +53,18 @@ function actOn(cluster: ReturnType<typeof aCluster>, agents = {}): string {
   return acts.join(', ');
 }
 
+const BY_ITSELF = { hasRejoinedByItself: true } as const;
+
+/** Builds a group in which db-2 is RECOVERING and lacks `missing` transactions, and db-1 is `other`. */
+function recovering(missing: number, more: Partial<SuccessfulReport>, other: MemberState = 'ONLINE') {
+  const sees = { 0: 'ONLINE', 1: other, 2: 'RECOVERING' } as const;
+  const cluster = aCluster()
+    .inView('v', [0, 1], { primary: 0, executed: upTo(ALL), sees })
+    .inView('v', [2], { primary: 0, sees });
+  const own = cluster.observed().reports[2];
+  return cluster.offline(2, '', { ...own, answered: true, executed: upTo(ALL - missing), ...more });
+}
+
 describe('how a member gets what it lacks', () => {
   test('a member enters at once if it lacks little, and otherwise catches up from a secondary, however much it lacks', () => {
     assert.deepEqual(
@@ -95,25 +107,17 @@ describe('how a member gets what it lacks', () => {
   });
 
   test('a member that has rejoined by itself far behind leaves again, but not one that the operator has joined', () => {
-    const recovering = (missing: number, more: Partial<SuccessfulReport>) => {
-      const sees = { 0: 'ONLINE', 1: 'ONLINE', 2: 'RECOVERING' } as const;
-      const cluster = aCluster()
-        .inView('v', [0, 1], { primary: 0, executed: upTo(ALL), sees })
-        .inView('v', [2], { primary: 0, sees });
-      return actOn(
-        cluster.offline(2, '', {
-          ...cluster.observed().reports[2],
-          answered: true,
-          executed: upTo(ALL - missing),
-          ...more,
-        }),
-      );
-    };
-    const byItself = { hasRejoinedByItself: true } as const;
+    const clusters = [recovering(10_000, BY_ITSELF), recovering(9_999, BY_ITSELF), recovering(1e6, {})];
     assert.deepEqual(
-      [recovering(10_000, byItself), recovering(9_999, byItself), recovering(1e6, {})],
+      clusters.map((cluster) => actOn(cluster)),
       ['leave', '', ''],
     );
+  });
+
+  test('a member that has rejoined by itself stays while the majority may depend on it', () => {
+    assert.equal(actOn(recovering(1e6, BY_ITSELF, 'UNREACHABLE').silent(1)), '');
+    assert.equal(actOn(recovering(1e6, BY_ITSELF).silent(1)), '');
+    assert.equal(actOn(recovering(1e6, BY_ITSELF, 'RECOVERING')), 'leave');
   });
 });
 

@@ -7,7 +7,7 @@ import type { Rule } from '../../decide/rule-types.ts';
 import { isCloneUnderWay } from '../../facts/clones-in-progress.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { runningPods } from '../../facts/finished-job-outcomes.ts';
-import { isResponding, type RespondingMember } from '../../facts/member-view.ts';
+import { isResponding, isServing, type RespondingMember } from '../../facts/member-view.ts';
 import { cloneObstacle, dataBytesOf, mayHoldUnlogged } from '../../facts/rebuild-eligibility.ts';
 import { secondsLeftOf, secondsLeftOnAverage, secondsSpentOn } from './facts.ts';
 
@@ -68,13 +68,15 @@ export const cloningSlowJoiner: Rule = (facts) => {
 
 /**
  * Takes a member out of the group again if MySQL's auto-rejoin has brought it back far behind. This cannot
- * repeat, because the next join is the operator's own.
+ * repeat, because the next join is the operator's own. The member stays while the group lists one that may be
+ * gone, because its vote may then be needed for the majority.
  */
-export const endingAutoRejoin: Rule = ({ staying, primary }) => {
+export const endingAutoRejoin: Rule = ({ memberViews, staying, primary }) => {
   const behind = staying
     .filter(isResponding)
     .find(({ report, missing }) => report.hasRejoinedByItself && !report.cloning && missing >= FAR_BEHIND);
   if (!behind || !primary?.steady) return undefined;
+  if (memberViews.some((view) => view.listed && !(view.report && isServing(view)))) return undefined;
   return {
     state: 'Joining',
     message: `${behind.name} has rejoined far behind the group: it leaves again to catch up outside.`,
