@@ -1,6 +1,6 @@
 /**
  * Notices that this process hangs, as on a volume that no longer answers. A restore has no deadline, so
- * nothing else would end it. src/mysql/scripts/job/stall.sh applies the same rule to a Job's mysqld.
+ * nothing else would end it. src/mysql/scripts/job/stall.sh applies a similar rule to a Job's mysqld.
  */
 import { readFileSync } from 'node:fs';
 

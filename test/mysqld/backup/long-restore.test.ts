@@ -1,7 +1,10 @@
 /** Tests restores that take long: they go on while they make progress, and are ended when they hang. */
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { serveStore } from '../../../src/dev/fakes/store/index.ts';
+import { Session } from '../../../src/mysql/sql/session.ts';
+import { eventually } from '../../support/eventually.ts';
 import { Bucket } from '../support/bucket.ts';
 import { Machine } from '../support/group.ts';
 import { noMysqld, without } from '../support/installation.ts';
@@ -18,8 +21,11 @@ describe('a long restore', { skip: noMysqld || without('clone', '8.0.17'), concu
     const machine = stack.use(await Machine.create());
     bucket = stack.use(new Bucket(await serveStore(), machine));
     const source = await standaloneSource(machine);
+    await source.sql(...['t', 'gate'].map((table) => `CREATE TABLE app.${table} (id INT PRIMARY KEY)`));
     await bucket.backUp(source);
-    await source.sql('CREATE TABLE app.t (id INT PRIMARY KEY)');
+    // These transactions are independent of each other, and more than the applier has workers.
+    const insert = (id: number): string => `INSERT INTO app.${id === 50 ? 'gate' : 't'} VALUES (${id})`;
+    await source.sql(...Array.from({ length: 100 }, (_, id) => insert(id)));
     await bucket.archive(source);
     await machine.remove([source]);
   });
@@ -42,5 +48,25 @@ describe('a long restore', { skip: noMysqld || without('clone', '8.0.17'), concu
 
   test('a replay that waits for ever is ended, and says so', async () => {
     await assert.rejects(restoreAfter('DO SLEEP(600)'), /mysqld failed on copy: it made no progress for 8 s/);
+  });
+
+  test('a replay whose workers all wait for a lock is ended, although their coordinator spins', {
+    skip: without('parallel replay', '8.0.27'),
+  }, async () => {
+    const pod = await bucket.volume();
+    await bucket.fetch(pod, bucket.job({}));
+    pod.settings = [`init_replica = "DO BENCHMARK(1200, IF(IS_FREE_LOCK('test'), SLEEP(0.05), 0))"`];
+    pod.start('adopt.sh', { STALL_SECONDS: `${STALL_SECONDS}` });
+    await eventually('the replay begins', 120, async () => pod.log.includes('replaying'));
+    const socketPath = join(pod.folder, 'run/mysqld.sock');
+    using server = await Session.open({
+      socketPath,
+      user: 'mysql',
+      timeout: 60_000,
+      multipleStatements: true,
+    });
+    await server.query("LOCK TABLES app.gate READ; DO GET_LOCK('test', 0)");
+    await eventually('the Job ends', 4 * STALL_SECONDS, async () => !pod.running);
+    await assert.rejects(pod.finished(), /it made no progress for 8 s/);
   });
 });
