@@ -30,6 +30,14 @@ test('a rolling update gives a pod an hour, but one with a foreign container onl
   assert.deepEqual([...pods, ofOlderRelease].map(rolloutGracePeriodOf), [3_600, 8_192, 120, 2_048]);
 });
 
+test('a pod that hangs in an init container does not delay its replacement by an hour', () => {
+  const pod = podOf({ podTemplate: { initContainers: [{ name: 'wait', image: 'busybox' }] } });
+  assert.deepEqual(
+    ['Pending', 'Running'].map((phase) => rolloutGracePeriodOf({ ...pod, status: { phase } })),
+    [120, 3_600],
+  );
+});
+
 test('the advice for a lost node does not wait for the end of a long grace period', () => {
   const after = (seconds: number) => {
     const deletionTimestamp = new Date(NOW.getTime() + 1_000 * (3_600 - seconds)).toISOString();

@@ -26,15 +26,16 @@ export const gracePeriodFor = (memoryLimit: string | number | undefined): number
 
 /**
  * Returns the grace period with which a rolling update deletes the pod. A pod with a foreign container gets
- * no extra time, because one that ignores SIGTERM would use it all.
+ * no extra time, because one that ignores SIGTERM would use it all. Neither does a Pending pod, in which a
+ * foreign init container may still run.
  */
-export function rolloutGracePeriodOf({ spec }: Pod): number {
+export function rolloutGracePeriodOf({ spec, status }: Pod): number {
   const own = [SERVER_CONTAINER, 'exporter', agentContainerOf(spec)?.name];
   const sidecars = spec?.initContainers?.filter(({ restartPolicy }) => restartPolicy === 'Always') ?? [];
   const isOnlyOurs = [...(spec?.containers ?? []), ...sidecars].every(({ name }) => own.includes(name));
   return Math.max(
     spec?.terminationGracePeriodSeconds ?? 0,
     gracePeriodFor(memoryLimitOf(spec?.containers[0])),
-    isOnlyOurs && agentContainerOf(spec) ? ROLLOUT_GRACE_SECONDS : 0,
+    isOnlyOurs && agentContainerOf(spec) && status?.phase !== 'Pending' ? ROLLOUT_GRACE_SECONDS : 0,
   );
 }
