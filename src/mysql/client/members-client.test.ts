@@ -151,6 +151,22 @@ test('a joining member uses only the seeds on the administrative port when some 
   assert.ok(joiner.reported.includes("SET GLOBAL group_replication_group_seeds = '127.0.0.1:33062'"));
 });
 
+test('a rebuild clones from the address and port that the donor serves, and stops nothing if the donor does not respond', async () => {
+  await using member = await scriptedServer('8.4.3');
+  await using donor = await scriptedServer('8.4.3', (statement) =>
+    statement.endsWith(' AS admin') ? { admin: '1' } : undefined,
+  );
+  const [closed = 0] = await freePorts(1);
+  const members = membersAt(({ ordinal }) => [member.port, donor.port][ordinal] ?? closed);
+  await assert.rejects(members.rebuild(memberAt(0), ACCESS, memberAt(2), signal), /cannot clone db-2/);
+  assert.deepEqual(member.reported.filter(isOfInterest), []);
+  await members.rebuild(memberAt(0), ACCESS, memberAt(1), signal);
+  assert.equal(
+    member.reported.at(-1),
+    `CLONE INSTANCE FROM 'r'@'127.0.0.1':${adminPortOf(donor.port)} IDENTIFIED BY 's' REQUIRE SSL`,
+  );
+});
+
 async function relaysTo(target: number, ports: readonly number[]): Promise<AsyncDisposable> {
   const relays = new AsyncDisposableStack();
   for (const port of ports) {

@@ -69,7 +69,7 @@ import { adoptForeignKeys, type MemberKeys, readMemberKeys } from './adopt-forei
 import { endCatchUp } from './catch-up-channel.ts';
 import { loadAwareTimeout, MAX_TIMEOUT_FACTOR } from './load-aware-timeout.ts';
 import { agentReachesPeer } from './probe-peer-through-agent.ts';
-import { readDonor, recoverOutsideGroup } from './recover-outside-group.ts';
+import { type Donor, readDonor, recoverOutsideGroup } from './recover-outside-group.ts';
 
 export interface MysqlMembersOptions {
   /** Returns a member's SQL port. Tests with several servers on one host give each its own. */
@@ -305,13 +305,13 @@ export class MysqlMembers implements Members {
     const donors = await Promise.all(
       recovery.donors
         .flatMap((name) => seeds.find((seed) => seed.name === name) ?? [])
-        .map((seed) =>
-          this.#inShortSession(seed, access, undefined, (on) =>
-            readDonor(on, seed, this.#portOf(seed)),
-          ).catch(() => []),
-        ),
+        .map((seed) => this.#readDonor(seed, access).catch(() => [])),
     );
     return recoverOutsideGroup(session, recovery.by, donors.flat(), access);
+  }
+
+  #readDonor(donor: Member, access: Access): Promise<Donor> {
+    return this.#inShortSession(donor, access, undefined, (on) => readDonor(on, donor, this.#portOf(donor)));
   }
 
   rebuild(member: Member, access: Access, donor: Member, signal: AbortSignal): Promise<void> {
@@ -322,14 +322,13 @@ export class MysqlMembers implements Members {
           `${member.name}: MySQL ${dialect.versions} has no clone: delete its volume claim and its pod instead`,
         );
       }
-      const hasAdminPort = await this.#inShortSession(donor, access, undefined, adminEndpointOf).catch(
-        () => undefined,
-      );
-      const port = hasAdminPort ? adminPortOf(this.#portOf(donor)) : this.#portOf(donor);
+      const source = await this.#readDonor(donor, access).catch((cause: unknown) => {
+        throw new Retryable(`cannot clone ${donor.name}, because it could not be queried`, { cause });
+      });
       await server.query(`SET ${lockTimeoutFor('stopMember')}`);
       await server.query(STOP);
       await endCatchUp(session, { isUrgent: true });
-      await cloneFromAny(session, [{ host: donor.host, port }], access.replication);
+      await cloneFromAny(session, [source], access.replication);
     });
   }
 

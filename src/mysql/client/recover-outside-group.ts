@@ -4,7 +4,7 @@ import { adminPortOf } from '../../api/object-names-labels-and-ports.ts';
 import { Retryable } from '../../errors.ts';
 import { cloneFromAny } from '../group/clone-from-donor.ts';
 import { clonesToJoin, lastClone } from '../group/clone-status-and-threshold.ts';
-import { DONATES_ON_ADMIN_PORT } from '../group/replicate-on-admin-port.ts';
+import { IS_ADMIN_PORT_OPEN } from '../group/replicate-on-admin-port.ts';
 import { contains, parseGtidSet } from '../gtid.ts';
 import type { Access, Member, Recovery } from '../members-interface.ts';
 import { compactGtids } from '../report/read-report.ts';
@@ -12,12 +12,12 @@ import { lockTimeoutFor } from '../sql/lock-timeouts.ts';
 import type { MemberSession } from '../sql/member-session.ts';
 import { type CatchUpDonor, catchUp, endCatchUp } from './catch-up-channel.ts';
 
-type Donor = CatchUpDonor & { readonly purged: string };
+export type Donor = CatchUpDonor & { readonly purged: string };
 
 /** Reads where a member serves clones and binary logs, and what it has. `port` is its SQL port. */
 export async function readDonor(session: MemberSession, member: Member, port: number): Promise<Donor> {
   const [row] = await session.server.rows(
-    `SELECT @@global.gtid_executed AS executed, @@global.gtid_purged AS purged, ${DONATES_ON_ADMIN_PORT} AS admin`,
+    `SELECT @@global.gtid_executed AS executed, @@global.gtid_purged AS purged, ${IS_ADMIN_PORT_OPEN} AS admin`,
   );
   return {
     uuid: session.uuid,

@@ -25,6 +25,11 @@ export const LACKS_ADMIN_INTERFACE =
  * An SQL condition that is true if joiners recover and clone through this member's administrative interface.
  */
 export const DONATES_ON_ADMIN_PORT = `(FALSE /*!80027 OR ${HAS_ENDPOINT} */)`;
+/**
+ * An SQL condition that is true if the other members can reach this member's administrative interface. With
+ * IPv6, only the group's address shows that, because the member advertises no recovery endpoint.
+ */
+export const IS_ADMIN_PORT_OPEN = `(FALSE /*!80027 OR ${IS_ON_ADMIN_PORT} OR ${HAS_ENDPOINT} */)`;
 
 export const endpoint = (ip: string, port: number): string => `${isIPv6(ip) ? `[${ip}]` : ip}:${port}`;
 

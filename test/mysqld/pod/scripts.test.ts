@@ -367,7 +367,8 @@ describe('the pod’s scripts', { skip: noMysqld }, () => {
     // dropped some of its tables.
     assert.deepEqual(await state(), [true, false, true]);
 
-    await donor.stop();
+    // A donor refuses a clone while its packets are limited to less than 2 MiB.
+    await donor.sql('SET GLOBAL max_allowed_packet = 1048576');
     await assert.rejects(members.rebuild(pod.member, ACCESS, donor.member, signal));
     assert.deepEqual(await state(), [true, false, false]);
     await machine.remove(pods);
