@@ -6,7 +6,8 @@ import { zstdCompressSync } from 'node:zlib';
 import { binlogOf, eventOf, queryOf } from '../../../test/support/binlog.ts';
 import fc from '../../../test/support/property.ts';
 import { changeText, summariesOf } from '../../../test/support/summaries.ts';
-import { LENGTH_AT, STATEMENT_EVENTS } from './event-format.ts';
+import { ID_BIT } from '../group/catch-up-state.ts';
+import { LENGTH_AT, MAGIC, SERVER_ID_AT, STATEMENT_EVENTS } from './event-format.ts';
 import { PAYLOAD_EVENT } from './payload-event.ts';
 import { summarizeTransactions } from './summarize-transactions.ts';
 
@@ -57,6 +58,15 @@ test("the summaries of a binlog's transactions do not depend on the size of the 
 test('a transaction summary names the new table when the binlog reuses a table ID', async () => {
   const file = fileOf(...['t', 'v'].map((table) => Buffer.concat(insertOf(6, table))));
   assert.deepEqual(await changesIn(file), ['insert a.t', 'insert a.v']);
+});
+
+test("a primary's own transactions have their session, even in a file that it began during a catch-up", async () => {
+  const hasSession = async (serverId: number) => {
+    const file = fileOf(Buffer.concat(insertOf(6)));
+    file.writeUInt32LE(serverId, MAGIC.length + SERVER_ID_AT);
+    return (await summariesOf([file]))[0]?.session !== undefined;
+  };
+  assert.deepEqual(await Promise.all([1, ID_BIT + 1, 2].map(hasSession)), [true, true, false]);
 });
 
 test('summarizing a binlog file fails when the file ends in the middle of a transaction', async () => {

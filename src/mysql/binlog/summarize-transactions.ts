@@ -1,4 +1,5 @@
 /** Summarizes what each transaction of a binlog file has changed, as the file streams. */
+import { ID_BIT } from '../group/catch-up-state.ts';
 import { ChangeCollector, type Collected } from './change-collector.ts';
 import { BOUNDARY_EVENTS, isTransaction, LENGTH_AT, MAGIC, SERVER_ID_AT, typeOf } from './event-format.ts';
 import { CHECKSUM_BYTES, damaged, type EventReader, EventSplitter } from './event-splitter.ts';
@@ -102,7 +103,8 @@ class TransactionReader implements EventReader {
   #beginFile(format: Buffer): void {
     // A format description always ends with the checksum algorithm (0 for none) and room for a checksum.
     this.#hasChecksums = format.at(-CHECKSUM_BYTES - 1) !== 0;
-    this.#serverId = format.readUInt32LE(SERVER_ID_AT);
+    // A file that was begun during a catch-up has the member's temporary id.
+    this.#serverId = format.readUInt32LE(SERVER_ID_AT) % ID_BIT;
   }
 
   #beginTransaction(event: Buffer): void {
