@@ -37,11 +37,12 @@ describe('a restore whose pod is lost', {
   concurrency: 3,
 }, () => {
   const stack = new AsyncDisposableStack();
+  let machine: Machine;
   let bucket: Bucket;
   let source: Pod;
 
   before(async () => {
-    const machine = stack.use(await Machine.create());
+    machine = stack.use(await Machine.create());
     bucket = stack.use(new Bucket(await serveStore(), machine));
     source = await standaloneSource(machine);
     await source.sql(
@@ -138,5 +139,21 @@ describe('a restore whose pod is lost', {
     await runToEnd(pod);
     assert.equal(downloads(pod), 2);
     await assertRestored(pod);
+  });
+
+  test('a restore that is changed to copy a running server does not apply the log of its interrupted replay', async () => {
+    const pod = await bucket.volume();
+    await startReplay(pod);
+    await pod.kill();
+    const other = await standaloneSource(machine);
+    await other.sql(
+      'CREATE TABLE app.t (v VARBINARY(100) PRIMARY KEY)',
+      "CREATE USER copier IDENTIFIED BY 'secret'",
+      'GRANT BACKUP_ADMIN ON *.* TO copier',
+    );
+    const server = { host: '127.0.0.1', port: other.port, credentialsSecret: 'copier' };
+    const said = await runJob(pod, bucket.job({ server }), { username: 'copier', password: 'secret' });
+    assert.doesNotMatch(said, /Restored backup/);
+    assert.equal(pod.log.match(/replaying/g)?.length, 1);
   });
 });

@@ -148,7 +148,8 @@ way_out() {
 }
 
 # --- Try the donors in turn, until one clone completes.
-rm -rf "$RECIPIENT" "$COPY" "$JOB/facts"
+discard_copy
+rm -rf "$RECIPIENT" "$JOB/facts"
 cut=0 since=$SECONDS rest=1
 while :; do
   patience=$SILENT hopeless=yes

@@ -36,6 +36,9 @@ empty_scratch() {
 distrust_copy() {
   [[ $1 = @(0|143) || $BASHPID != "$$" || $DATA != "$COPY" ]] || rm -f "$REPLAY/request" || :
 }
+# Removes the copy, and all that `backup fetch` has put beside it. spec.restore may have named a bucket in an
+# earlier Job on this volume, and that log must not be replayed on data from another source.
+discard_copy() { rm -rf "$REPLAY" "$COPY" "$RECORDED" "$JOB"/{log,log.kept,missing-rows,outcome}; }
 exit_code=0
 trap 'exit_code=$?; kill -KILL $(jobs -p) 2>/dev/null || :; distrust_copy "$exit_code"; empty_scratch "$exit_code"' EXIT
 trap 'exit 143' TERM INT

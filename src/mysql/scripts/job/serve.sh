@@ -44,7 +44,7 @@ serve() {
   case $1 in
     version) echo "$MYSQLD_VERSION" ;;
     restored) if restored; then echo yes; fi ;;
-    create) rm -rf "$COPY"; make_data "$COPY" >"$LOG" 2>&1 || broken ;;
+    create) discard_copy; make_data "$COPY" >"$LOG" 2>&1 || broken ;;
     start)
       [ ! -d "$RECORDED" ] || export TZ=:$RECORDED/zone # An undo replays more of the log on this server.
       EXTRA_CONFIG=${EXTRA_CONFIG:-}$'\n'$2 start_private "$COPY" 6<&- ;;
