@@ -24,7 +24,6 @@ import { idlePort } from './adapters/idle-detection.ts';
 import { initSqlPort } from './adapters/init-sql/run-files-and-record-progress.ts';
 import { offlineModePort } from './adapters/leave-offline-mode.ts';
 import { tenantsPort } from './adapters/legacy/lock-tenant-accounts-on-follower.ts';
-import { cloneThresholdPort } from './adapters/legacy/reset-clone-threshold.ts';
 import {
   awaitingRestartPort,
   transactionLimitPort,
@@ -35,6 +34,7 @@ import { peerReachabilityPort } from './adapters/peer-reachability.ts';
 import { notifyPort } from './adapters/post-cloudevent.ts';
 import { componentsPort } from './adapters/read-components.ts';
 import { tlsPort } from './adapters/reload-tls-certificate.ts';
+import { cloneThresholdPort } from './adapters/reset-clone-threshold.ts';
 import { roleLabelsPort } from './adapters/role-label-requests.ts';
 import type { PodContext } from './adapters/shared-dependencies.ts';
 import { stallPort } from './adapters/stalled-group.ts';
@@ -79,7 +79,6 @@ import { reservingConnection } from './tasks/keep-one-connection-free.ts';
 import { limitingTransactions } from './tasks/legacy/fit-transaction-limit-to-memory.ts';
 import { lockingTenants } from './tasks/legacy/lock-tenant-accounts-on-follower.ts';
 import { reportingAwaitedRestart } from './tasks/legacy/report-settings-awaiting-restart.ts';
-import { resettingCloneThreshold } from './tasks/legacy/reset-clone-threshold.ts';
 import { aligningPeers } from './tasks/legacy/sync-time-zones-and-function-trust.ts';
 import { limitingCatchUpRelayLog } from './tasks/limit-catch-up-relay-log.ts';
 import { pacing } from './tasks/loop-pacing.ts';
@@ -92,6 +91,7 @@ import { reloadingTls } from './tasks/reload-tls-certificate.ts';
 import { reportingComponents } from './tasks/report-components.ts';
 import { reportingCrashes } from './tasks/report-mysqld-crashes.ts';
 import { checkingWritable } from './tasks/report-write-blockers.ts';
+import { resettingCloneThreshold } from './tasks/reset-clone-threshold.ts';
 import { restartingIfHung } from './tasks/restart-on-hung-join-or-leave.ts';
 import { killingIfStalled } from './tasks/restart-on-stalled-group.ts';
 import { ArchiveProgress } from './tasks/storage/archive-progress.ts';

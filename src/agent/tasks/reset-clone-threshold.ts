@@ -1,10 +1,9 @@
 /**
- * Gives group_replication_clone_threshold its default, with which MySQL clones only for purged logs.
- *
- * Legacy (pods of f6f5b4c): That release lowers the threshold at each join, so an auto-rejoin would erase a
+ * Gives group_replication_clone_threshold its default, with which MySQL clones only for purged logs. The join
+ * of an empty member lowers it, and so does every join of version 0.3.0. An auto-rejoin would then erase a
  * member that could catch up.
  */
-import type { Task } from '../task-types.ts';
+import type { Task } from './task-types.ts';
 
 export interface CloneThresholdPort {
   /** Resets group_replication_clone_threshold to its default, if an earlier join has lowered it. */
