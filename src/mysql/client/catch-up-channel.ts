@@ -28,6 +28,11 @@ const LOCK = "'mysql_operator.catch_up'";
 
 /** A member joins once it reaches its donor's transactions within this time. */
 const NEAR_SECONDS = 5;
+/**
+ * How often the receiver tries to connect, a second apart. A member whose new channel does not connect enters
+ * the group however far behind it is, so one lost connection must not be enough.
+ */
+const CONNECT_ATTEMPTS = NEAR_SECONDS - 1;
 
 const FILTERS = ['DO_DB', 'IGNORE_DB', 'DO_TABLE', 'IGNORE_TABLE', 'WILD_DO_TABLE', 'WILD_IGNORE_TABLE']
   .concat('REWRITE_DB')
@@ -100,7 +105,7 @@ async function startChannel(
   try {
     await server.query(
       `CHANGE REPLICATION SOURCE TO SOURCE_HOST = ${quoteText(host)}, SOURCE_PORT = ${port}, SOURCE_AUTO_POSITION = 1,` +
-        ` SOURCE_SSL = 1, SOURCE_CONNECT_RETRY = 1, SOURCE_RETRY_COUNT = 1 ${FOR_CATCH_UP}`,
+        ` SOURCE_SSL = 1, SOURCE_CONNECT_RETRY = 1, SOURCE_RETRY_COUNT = ${CONNECT_ATTEMPTS} ${FOR_CATCH_UP}`,
     );
     // A new channel inherits the server's global filters, which would leave out rows.
     await server.query(`CHANGE REPLICATION FILTER ${FILTERS.join(', ')} ${FOR_CATCH_UP}`);
