@@ -145,7 +145,13 @@ export class TransactionSender {
     const { settings, position, outbox } = this.#options;
     const origin = originOf(ddl, transaction);
     const number = this.#nextNumber(transaction, origin);
-    if (!number || settings.excludeOperations.includes(kindOfDdl(ddl))) return;
+    const kind = kindOfDdl(ddl);
+    if (!number || settings.excludeOperations.includes(kind)) {
+      // DDL can give a row another key or table name, under which its next event would not wait for its
+      // earlier ones. TRUNCATE changes neither.
+      if (kind === 'ddl') await outbox.queue.drain();
+      return;
+    }
     const id = idPrefixOf(position.timeline, transaction, origin.subject) + number;
     await outbox.queue.drain();
     position.addQueued(transaction);

@@ -240,6 +240,24 @@ describe('a source', { skip: noMysqld || without('sources', '8.0.20') }, () => {
     assert.equal(partitions.size, 6);
   });
 
+  test("keeps the order of a row's events across DDL that it does not send", async () => {
+    await using source = await aSource("INSERT INTO t VALUES (1, '')");
+    const { receiver } = source;
+    await source.stream({ concurrency: 64, excludeOperations: ['ddl'] });
+    await source.stop();
+    // The ALTER changes the key's JSON from a number to a string.
+    await source.sql("UPDATE t SET v = 'old'", 'ALTER TABLE t MODIFY id BIGINT', "UPDATE t SET v = 'new'");
+    receiver.answer = ({ data }) => (data.after.v === 'old' ? 503 : 200);
+    await source.restart();
+    await source.reports('SinkFailing');
+    receiver.answer = () => 200;
+    await source.caughtUp();
+    assert.deepEqual(
+      receiver.accepted.map(({ data }) => data.after.v),
+      ['old', 'new'],
+    );
+  });
+
   test('stops if the Mysql has lost a transaction that it has sent beyond its position', async () => {
     await using source = await aSource();
     source.receiver.answer = ({ data }) => (data.key.id === 1 ? 503 : 200);
