@@ -164,7 +164,7 @@ spec:
                         namespace: { type: string, maxLength: 63, description: 'If set, it must be the namespace of this MysqlSource. Use `uri` for a sink elsewhere.' }
                         address: { type: string, maxLength: 253, description: "The name of the entry in the object's `status.addresses` to use. Default: the first." }
                     uri: { type: string, maxLength: 2048, description: 'A URL. With `ref`, it is resolved as a relative URL against that address, so `/in` replaces the whole path.' }
-                    CACerts: { type: string, maxLength: 32768, description: "The certificates in PEM of the authorities to trust for HTTPS. With them, a Kubernetes Service is reached over HTTPS. Default: those of the object's address, or else the public ones." }
+                    CACerts: { type: string, maxLength: 32768, description: "The certificates in PEM of the authorities to trust for HTTPS, beside the public ones. They need not be roots. With them, a Kubernetes Service is reached over HTTPS. Default: those of the object's address." }
                     headersFrom:
                       type: object
                       description: 'A Secret whose keys and values become headers of each request, such as Authorization. It needs the label `mysql.example.com/sink-headers: "true"`.'

@@ -115,7 +115,7 @@ address?: string
  */
 uri?: string
 /**
- * The certificates in PEM of the authorities to trust for HTTPS. With them, a Kubernetes Service is reached over HTTPS. Default: those of the object's address, or else the public ones.
+ * The certificates in PEM of the authorities to trust for HTTPS, beside the public ones. They need not be roots. With them, a Kubernetes Service is reached over HTTPS. Default: those of the object's address.
  */
 CACerts?: string
 /**
@@ -201,7 +201,7 @@ address?: string
  */
 uri?: string
 /**
- * The certificates in PEM of the authorities to trust for HTTPS. With them, a Kubernetes Service is reached over HTTPS. Default: those of the object's address, or else the public ones.
+ * The certificates in PEM of the authorities to trust for HTTPS, beside the public ones. They need not be roots. With them, a Kubernetes Service is reached over HTTPS. Default: those of the object's address.
  */
 CACerts?: string
 /**

@@ -1,4 +1,5 @@
 /** Posts CloudEvents over connections that stay open. undici needs less CPU for that than node:http. */
+import { createSecureContext, getCACertificates, type SecureContext } from 'node:tls';
 import { Client, type Dispatcher } from 'undici';
 import type { SinkAddress } from '../api/source.ts';
 import { messageOf } from '../util/error-message.ts';
@@ -33,6 +34,15 @@ function retryAfterMs(header: string): number {
   return Math.min(wait || 0, MAX_RETRY_AFTER_MS);
 }
 
+/**
+ * Returns a TLS context that trusts these certificates beside the public roots. As in Knative's senders, they
+ * need not be roots themselves. An endpoint's connections share one context, because parsing the public roots
+ * is slow.
+ */
+function contextTrusting(authorities: string): SecureContext {
+  return createSecureContext({ ca: [...getCACertificates(), authorities], allowPartialTrustChain: true });
+}
+
 export class Endpoint {
   readonly #name: string;
   readonly #origin: string;
@@ -62,7 +72,7 @@ export class Endpoint {
     this.#options = {
       headersTimeout: 0,
       bodyTimeout: 0,
-      connect: { ...(authorities && { ca: authorities }) },
+      connect: { ...(authorities && { secureContext: contextTrusting(authorities) }) },
     };
   }
 
