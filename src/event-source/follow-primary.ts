@@ -93,8 +93,9 @@ export class PrimaryFollower {
       ...{ settings, health, progress: this.#progress, patienceMs: timing.patienceMs },
       allowsSkip: (id) => this.position?.allowsSkip(id, settings.skip) === true,
       // Disconnect if the reader is blocked on the queue. A stalled binlog dump keeps its file open, so the
-      // member could not purge its binary log for as long as the sink fails.
-      onLastingFailure: () => this.#queue?.isAwaited && this.#attempt.abort(),
+      // member could not purge its binary log for as long as the sink fails. While the sink still takes
+      // other events, the reader's wait may end, so it stays connected.
+      onStalled: () => this.#queue?.isAwaited && this.#attempt.abort(),
     });
   }
 

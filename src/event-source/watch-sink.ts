@@ -13,8 +13,8 @@ export interface WatchOptions {
   readonly progress: Progress;
   /** How long an event must keep failing before the source reports SinkFailing. */
   readonly patienceMs: number;
-  /** Called at each retry of an event that has been failing for at least `patienceMs`. */
-  readonly onLastingFailure: () => void;
+  /** Called at each retry while all events in flight have been failing for at least `patienceMs`. */
+  readonly onStalled: () => void;
   readonly allowsSkip: (id: string) => boolean;
 }
 
@@ -27,6 +27,8 @@ export class WatchedSink {
    * reconcile.
    */
   readonly #failing = new Map<string, { readonly status: number | undefined; readonly message: string }>();
+  /** The number of events that are being sent or wait for a retry. */
+  #inFlight = 0;
 
   constructor(options: WatchOptions) {
     this.#options = options;
@@ -43,9 +45,11 @@ export class WatchedSink {
   async deliver(event: OutgoingEvent, attempts: Attempts): Promise<string | undefined> {
     const { progress } = this.#options;
     let why: string | undefined;
+    this.#inFlight += 1;
     try {
       why = await this.#sink.deliver(event, attempts);
     } finally {
+      this.#inFlight -= 1;
       if (this.#failing.size > 0 && this.#failing.delete(event.id)) progress.sinkTrouble = this.#trouble;
     }
     if (why === undefined) progress.onDelivered();
@@ -58,7 +62,7 @@ export class WatchedSink {
   }
 
   #onRetry(event: OutgoingEvent, { why, status }: Failure, failingMs: number): void {
-    const { settings, health, progress, patienceMs, onLastingFailure } = this.#options;
+    const { settings, health, progress, patienceMs, onStalled } = this.#options;
     health.counts.retries += 1;
     if (failingMs < patienceMs) return;
     const known = this.#failing.get(event.id);
@@ -71,6 +75,6 @@ export class WatchedSink {
     }
     progress.sinkTrouble = this.#trouble;
     progress.report();
-    onLastingFailure();
+    if (this.#failing.size >= this.#inFlight) onStalled();
   }
 }

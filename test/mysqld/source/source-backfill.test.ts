@@ -10,6 +10,7 @@ import { formatGtidSet } from '../../../src/mysql/gtid.ts';
 import { eventually } from '../../support/eventually.ts';
 import { UUID } from '../../support/undo-tables.ts';
 import { executedOn } from '../support/content.ts';
+import { select } from '../support/defaults.ts';
 import type { Machine } from '../support/group.ts';
 import { noMysqld, without } from '../support/installation.ts';
 import type { Pod } from '../support/pod.ts';
@@ -273,6 +274,30 @@ describe('a source', { skip: noMysqld || without('sources', '8.0.20') }, () => {
     source.receiver.answer = () => 200;
     await source.restart();
     assert.match((await source.reports('MysqlRestored')).message, /has used its GTID again/);
+  });
+
+  test('backfills other rows to a slow sink while one fails, and lets go of the log only when it cannot go on', async () => {
+    await using source = await aSource();
+    const { receiver } = source;
+    const taken = new Set<number>();
+    receiver.answer = ({ data }, response) => {
+      if (data.key?.id === 0) return 503;
+      taken.add(data.key?.id);
+      return void setTimeout(() => response.writeHead(200).end(), 20);
+    };
+    await source.insert(...upTo(400));
+    await source.backfill('slow', { concurrency: 4 });
+    await source.reports('SinkFailing');
+    await eventually('the other rows are sent', 20, async () => taken.size === 399);
+    await source.insert(400);
+    await eventually('a later change is sent', 20, async () => taken.has(400));
+    assert.equal(positionIn(source.record)?.backfill?.rows ?? 0, 0);
+    await source.sql('ALTER TABLE t ADD n INT');
+    const dumps =
+      "SELECT COUNT(*) FROM performance_schema.threads WHERE PROCESSLIST_COMMAND LIKE 'Binlog Dump%'";
+    await eventually('no dump is open', 30, async () => (await select(primary, dumps)) === 0);
+    receiver.answer = () => 200;
+    await source.backfillReports('Complete');
   });
 
   test('needs one decision for all statements of pt-table-checksum, and names their table', {
