@@ -166,6 +166,8 @@ export class PrimaryFollower {
     const state = await readServerState(session);
     const position = await this.#positionOn(state, primary);
     const selection = new Selection(settings, state.ignoresCase);
+    // The server may have restarted with other settings, which no DDL in the log announces.
+    this.#areWarningsDue = true;
     await this.#findWarnings(session, selection);
     const missing = missingOn(state, position);
     if (isEmpty(missing)) {

@@ -440,4 +440,19 @@ describe('a source', { skip: noMysqld || without('sources', '8.0.20') }, () => {
       [`${name}.child.wrong.`, `${name}.typo.`, ...(isLogged ? [] : [`${name}.child.`])],
     );
   });
+
+  test('computes its warnings again at each connection', async () => {
+    await using source = await aSource();
+    await source.stream({ tables: [`${source.name}.t`] });
+    // Like a restart with other foreign keys, this changes a warning's cause without DDL in the log.
+    await source.sql('SET sql_log_bin = OFF', 'DROP TABLE t', 'SET sql_log_bin = ON');
+    const dump = await select(
+      primary,
+      "SELECT MAX(PROCESSLIST_ID) FROM performance_schema.threads WHERE PROCESSLIST_COMMAND LIKE 'Binlog Dump%'",
+    );
+    await source.sql(`KILL ${dump}`);
+    await eventually('the source warns', 15, async () =>
+      /match no table/.test(`${source.record?.data?.report}`),
+    );
+  });
 });
