@@ -148,7 +148,7 @@ class DifferenceSearch {
     if (parts.length > 0) return;
     if (reading) for (const copy of suspects) await this.#prove(range, copy);
     else
-      this.doubt = `a part of it takes more than ${MAX_READ_MS / 1_000} s to read, and cannot be split further. A primary key that begins with an ENUM, a SET or a prefix has that effect`;
+      this.doubt = `a part of it takes more than ${MAX_READ_MS / 1_000} s to read, and cannot be split further. A very large row has that effect, and so does a primary key with an ENUM, a SET or a prefix`;
   }
 
   /**

@@ -32,6 +32,26 @@ const TIMEOUT_MS = { range: 600_000, table: 86_400_000 };
 const LARGE = /text$|blob$|^geom|point$|linestring$|polygon$|^vector$/;
 
 /**
+ * The longest JSON text in which all matching strings are searched for. That search takes quadratic time, and
+ * neither max_execution_time nor KILL interrupts it. At this length it takes some 30 ms at worst.
+ */
+const MAX_SEARCHED_BYTES = 16_384;
+
+/**
+ * Returns an SQL expression for the bytes of a JSON column. A date or a binary value in a document prints
+ * like a string, so the paths of the real strings that look like such values are hashed too. In a long
+ * document, only the first path of each form is.
+ */
+function bytesOfJson(column: string): string {
+  const paths = (which: 'all' | 'one'): string =>
+    `CONCAT(${['%:%:%', '____-__-__'].map((like) => `IFNULL(SHA2(JSON_SEARCH(${column}, '${which}', '${like}'), 256), '-')`)})`;
+  // The storage size would be cheaper, but it differs between servers after a partial update. A text that
+  // exceeds max_allowed_packet has the length 0.
+  const isShort = `LENGTH(${column}) BETWEEN 1 AND ${MAX_SEARCHED_BYTES}`;
+  return `CONCAT(SHA2(${column}, 256), IF(${isShort}, ${paths('all')}, ${paths('one')}))`;
+}
+
+/**
  * Returns an SQL expression whose bytes differ for any two distinct values of the column. The expression is
  * NULL if the value is NULL.
  */
@@ -45,10 +65,7 @@ function bytesOf({ name, type }: Column): string {
   if (type === 'double') return `CAST(${column} AS JSON)`;
   // Use the numeric value, because an empty string can be either a declared ENUM value or an invalid one.
   if (type === 'enum' || type === 'set' || type === 'bit') return `CAST(${column} AS UNSIGNED)`;
-  // In a JSON document, a date or a binary value prints like a string. To distinguish them, also hash the
-  // paths of the real strings that look like such values.
-  if (type === 'json')
-    return `CONCAT(SHA2(${column}, 256), ${['%:%:%', '____-__-__'].map((like) => `IFNULL(SHA2(JSON_SEARCH(${column}, 'all', '${like}'), 256), '-')`)})`;
+  if (type === 'json') return bytesOfJson(column);
   // Hash large values first, because CONCAT and CAST return NULL for results longer than max_allowed_packet.
   if (LARGE.test(type)) return `SHA2(${column}, 256)`;
   return column;

@@ -198,6 +198,28 @@ describe('a checksum', { skip: noMysqld || without('current names of statements'
     await assert.rejects(checksumOfTable(small, await table('big')), /longer than max_allowed_packet/);
   });
 
+  test('a table checksum covers the whole text of a long JSON value, but searches it only for the first string that looks like a time', async () => {
+    await run(original, 'CREATE TABLE long_json (id INT PRIMARY KEY, j JSON)');
+    const own = await table('long_json');
+    const sumOf = async (padding: number, values: string[]): Promise<string> => {
+      await run(
+        original,
+        `REPLACE INTO long_json VALUES (1, JSON_ARRAY(REPEAT('a', ${padding}), ${values}))`,
+      );
+      await catchUp(pair(), 60);
+      const sum = await checksumOfRange(original, own);
+      assert.deepEqual(await checksumOfRange(copy, own), sum);
+      return sum.checksum;
+    };
+    const [text, time] = ["'01:02:03.000000'", "TIME '01:02:03'"];
+    assert.notEqual(await sumOf(16_000, [text, time]), await sumOf(16_000, [text, text]));
+    const long = await sumOf(17_000, [text, text]);
+    assert.notEqual(await sumOf(17_000, [text, "'01:02:03.000001'"]), long);
+    assert.notEqual(await sumOf(17_000, [time, text]), long);
+    // A search for all such strings would tell these apart, and hold the metadata lock for quadratic time.
+    assert.equal(await sumOf(17_000, [text, time]), long);
+  });
+
   test("the checksum's key ranges cover each row exactly once, whatever the type of the primary key", async () => {
     const keys = TYPES.filter(([type]) => !/TEXT|BLOB|JSON|GEOMETRY/.test(type));
     for (const [at, [type, values]] of keys.entries()) {
