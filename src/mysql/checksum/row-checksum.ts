@@ -7,7 +7,7 @@
 import { type Column, exactFloat, quoteTable, type Table } from '../sql/catalog.ts';
 import type { Queryable } from '../sql/queryable.ts';
 import { quoteName } from '../sql/quote.ts';
-import { type Range, ranges, WHOLE } from './split-key-ranges.ts';
+import { RANGE_SCAN, type Range, ranges, WHOLE } from './split-key-ranges.ts';
 
 export interface RowChecksum {
   readonly rows: number;
@@ -114,6 +114,16 @@ const mayBeTruncated = ({ type, charset = '' }: Column): boolean =>
 /** A LIMIT clause that only keeps the optimizer from merging a derived table into the outer query. */
 const UNMERGED = 'LIMIT 18446744073709551615';
 
+/**
+ * Returns the optimizer hints that read a range by the table's key. Unlike FORCE INDEX, they are no error on
+ * a copy that lacks the index. An index name that would end the comment is left out.
+ */
+function hintsFor({ key }: Table): string {
+  if (!key) return '';
+  const index = key.index.includes('*/') ? '' : `INDEX(t ${quoteName(key.index)}) `;
+  return `/*+ ${index}${RANGE_SCAN} */ `;
+}
+
 /** Thrown if a table has values for which the server cannot compute a checksum. */
 export class Unreadable extends Error {
   override readonly name = 'Unreadable';
@@ -131,14 +141,15 @@ export async function checksumOfRange(
 ): Promise<RowChecksum> {
   // Force the range's index for a locking read, because a scan of another index would lock all rows.
   const index = lock && table.key ? `FORCE INDEX (${quoteName(table.key.index)})` : '';
-  const from = `FROM ${quoteTable(table)} ${index} WHERE ${range.condition}`;
+  const from = `FROM ${quoteTable(table)} AS t ${index} WHERE ${range.condition}`;
   const locking = lock ? ' LOCK IN SHARE MODE' : '';
+  const select = `SELECT ${hintsFor(table)}`;
   const totals = (hash: string, long: string): string =>
-    `SELECT COUNT(*), IFNULL(SUM(${hash}), 0), IFNULL(SUM(${long}), 0)`;
+    `COUNT(*), IFNULL(SUM(${hash}), 0), IFNULL(SUM(${long}), 0)`;
   const [[rows, sum, unread] = []] = await db.query(
     table.columns.some(mayBeTruncated)
-      ? `${totals('hash', 'too_long')} FROM (SELECT ${rowHash(table)} AS hash, ${tooLong(table)} AS too_long ${from} ${UNMERGED}${locking}) AS hashes`
-      : `${totals(rowHash(table), tooLong(table))} ${from}${locking}`,
+      ? `SELECT ${totals('hash', 'too_long')} FROM (${select}${rowHash(table)} AS hash, ${tooLong(table)} AS too_long ${from} ${UNMERGED}${locking}) AS hashes`
+      : `${select}${totals(rowHash(table), tooLong(table))} ${from}${locking}`,
     table.key ? TIMEOUT_MS.range : TIMEOUT_MS.table,
   );
   if (Number(unread) > 0) throw new Unreadable('a JSON value in it is longer than max_allowed_packet');

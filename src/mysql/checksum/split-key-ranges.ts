@@ -32,6 +32,13 @@ export const rowsPerRange = ({ rows, bytes }: Table): number =>
     : CAUTIOUS_ROWS;
 
 /**
+ * The optimizer hint that makes a query read only a key range of the table with the alias `t`. If statistics
+ * are stale, a scan of a whole covering index looks cheaper than the range, even under FORCE INDEX. With
+ * INDEX_MERGE the optimizer takes the range whatever it costs, and one index leaves it nothing to merge.
+ */
+export const RANGE_SCAN = 'INDEX_MERGE(t)';
+
+/**
  * Splits the range `within` into ranges of about `rows` rows. Yields at least one range and at most `most`,
  * of which the last takes the rest.
  */
@@ -51,7 +58,7 @@ export async function* ranges(
     const rest = rangeOf(names, after, within.upTo);
     if (left === 1) return yield rest;
     const [bound, next] = await db.query(
-      `SELECT ${columns.map(asBound)} FROM ${quoteTable(table)} FORCE INDEX (${quoteName(index)}) WHERE ${rest.condition}
+      `SELECT /*+ ${RANGE_SCAN} */ ${columns.map(asBound)} FROM ${quoteTable(table)} AS t FORCE INDEX (${quoteName(index)}) WHERE ${rest.condition}
         ORDER BY ${names} LIMIT ${size - 1}, 2`,
       QUERY_TIMEOUT_MS,
     );
@@ -82,7 +89,7 @@ export async function presentRange(servers: readonly Queryable[], table: Table):
   let highest: Bound | undefined;
   for (const db of servers) {
     const [last] = await db.query(
-      `SELECT ${columns.map(asBound)} FROM ${quoteTable(table)} FORCE INDEX (${quoteName(index)}) WHERE ${rangeOf(names, highest, undefined).condition}
+      `SELECT /*+ ${RANGE_SCAN} */ ${columns.map(asBound)} FROM ${quoteTable(table)} AS t FORCE INDEX (${quoteName(index)}) WHERE ${rangeOf(names, highest, undefined).condition}
         ORDER BY ${names.map((name) => `${name} DESC`)} LIMIT 1`,
       QUERY_TIMEOUT_MS,
     );

@@ -220,6 +220,58 @@ describe('a checksum', { skip: noMysqld || without('current names of statements'
     assert.equal(await sumOf(17_000, [text, time]), long);
   });
 
+  for (const [name, definition] of Object.entries({
+    only_keys: 'PRIMARY KEY (a, b), KEY (b)',
+    covered: 'v INT, PRIMARY KEY (a, b), KEY (v)',
+    derived: 'v CHAR(3), PRIMARY KEY (a, b), KEY (b)',
+    unique_key: 'v INT, UNIQUE KEY `the key` (a, b), KEY (b)',
+  }))
+    test(`a table checksum reads each row about twice, for the bounds and for the sums, even if the statistics are stale: ${name}`, async () => {
+      await run(
+        original,
+        `CREATE TABLE ${name} (a INT NOT NULL, b INT NOT NULL, ${definition}) STATS_AUTO_RECALC = 0`,
+        `INSERT INTO ${name} (a, b) SELECT i DIV 1300, i MOD 1300 FROM ${numbers(5_000)}`,
+        // Reopening the table loads the statistics that were stored while it was empty.
+        `FLUSH TABLES ${name}`,
+      );
+      await catchUp(pair(), 60);
+      const own = await table(name);
+      for (const db of [original, copy])
+        for (const lock of [false, true]) {
+          const reads = async (): Promise<number> =>
+            (await db.query("SHOW SESSION STATUS LIKE 'Handler_read%'", 60_000)).reduce(
+              (sum, [, value]) => sum + Number(value),
+              0,
+            );
+          const before = await reads();
+          let rows = 0;
+          for await (const range of ranges(db, own, 250))
+            rows += (await checksumOfRange(db, own, range, lock)).rows;
+          const read = (await reads()) - before;
+          assert.equal(rows, 5_000);
+          // The rows of a derived table are read once more.
+          assert.ok(read < 3.5 * rows, `${read} rows were read`);
+        }
+    });
+
+  test('a range has the same checksum on a copy that lacks the index of its key, whatever the name of that index', async () => {
+    for (const [at, index] of ['plain', 'a */ b', 'a`) é'].map(quoteName).entries()) {
+      await run(
+        original,
+        `CREATE TABLE indexed${at} (id INT NOT NULL, UNIQUE KEY ${index} (id))`,
+        `INSERT INTO indexed${at} VALUES (1), (2), (3)`,
+      );
+      await catchUp(pair(), 60);
+      await run(await open(replica), 'SET sql_log_bin = 0', `ALTER TABLE d.indexed${at} DROP KEY ${index}`);
+      const own = await table(`indexed${at}`);
+      for await (const range of ranges(original, own, 1))
+        assert.deepEqual(
+          await checksumOfRange(copy, own, range),
+          await checksumOfRange(original, own, range),
+        );
+    }
+  });
+
   test("the checksum's key ranges cover each row exactly once, whatever the type of the primary key", async () => {
     const keys = TYPES.filter(([type]) => !/TEXT|BLOB|JSON|GEOMETRY/.test(type));
     for (const [at, [type, values]] of keys.entries()) {

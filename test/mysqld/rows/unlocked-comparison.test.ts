@@ -61,7 +61,7 @@ describe('the standing comparison', {
   /** Returns a session on the replica that runs `hook` around each checksum query. */
   const aroundChecksums = (hook: (read: () => Promise<unknown>) => Promise<void>): Queryable => ({
     async query(sql, timeout) {
-      if (!sql.startsWith('SELECT COUNT(*)')) return copy.query(sql, timeout);
+      if (!sql.includes('COUNT(*), IFNULL(SUM(')) return copy.query(sql, timeout);
       // The source may be reading at the same time. Let it finish, so that the hook's writes come later.
       await original.query('DO 0');
       let rows: Awaited<ReturnType<Queryable['query']>> = [];
