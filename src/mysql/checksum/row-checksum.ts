@@ -52,10 +52,18 @@ function bytesOfJson(column: string): string {
 }
 
 /**
+ * True if an ENUM or a SET may have a member beyond U+FFFF. MySQL prints such a character in a definition as
+ * `?`, so equal definitions and equal numeric values do not prove equal text.
+ */
+export const mayHaveUnprintableMember = ({ type, definition }: Column): boolean =>
+  (type === 'enum' || type === 'set') && definition.includes('?');
+
+/**
  * Returns an SQL expression whose bytes differ for any two distinct values of the column. The expression is
  * NULL if the value is NULL.
  */
-function bytesOf({ name, type }: Column): string {
+function bytesOf(described: Column): string {
+  const { name, type } = described;
   const column = quoteName(name);
   // A FLOAT prints with only six digits, so it must be widened. Widening it by an addition would lose the
   // sign of zero.
@@ -63,6 +71,7 @@ function bytesOf({ name, type }: Column): string {
   // A DOUBLE is printed through JSON. The multiplication used for FLOAT prints at most 22 characters, which
   // is too few for -1.2345678901234567e-10.
   if (type === 'double') return `CAST(${column} AS JSON)`;
+  if (mayHaveUnprintableMember(described)) return `CONCAT(CAST(${column} AS UNSIGNED), SHA2(${column}, 256))`;
   // Use the numeric value, because an empty string can be either a declared ENUM value or an invalid one.
   if (type === 'enum' || type === 'set' || type === 'bit') return `CAST(${column} AS UNSIGNED)`;
   if (type === 'json') return bytesOfJson(column);

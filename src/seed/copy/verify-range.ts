@@ -2,7 +2,11 @@
  * Verifies a copied key range against the source's snapshot by checksums, and finds the columns that differ.
  */
 
-import { checksumOfRange, sameChecksum } from '../../mysql/checksum/row-checksum.ts';
+import {
+  checksumOfRange,
+  mayHaveUnprintableMember,
+  sameChecksum,
+} from '../../mysql/checksum/row-checksum.ts';
 import type { Range } from '../../mysql/checksum/split-key-ranges.ts';
 import type { Column, Table } from '../../mysql/sql/catalog.ts';
 import type { Queryable } from '../../mysql/sql/queryable.ts';
@@ -22,13 +26,11 @@ export type VerifyRange = (
 ) => Promise<CopyVerdict>;
 
 /**
- * Returns the ENUM and SET columns that must also be compared as text. MySQL prints a character beyond U+FFFF
- * in their definitions as `?`, and their normal checksum covers only the numeric values.
+ * Returns a column whose checksum covers only the numeric value of an ENUM or a SET. A copy must keep that
+ * value, even where it cannot keep the member's text.
  */
-const enumsAndSetsAsText = ({ columns }: Table): Column[] =>
-  columns
-    .filter(({ type, definition }) => (type === 'enum' || type === 'set') && definition.includes('?'))
-    .map((column) => ({ ...column, type: 'varchar' }));
+const withoutMemberText = (column: Column): Column =>
+  mayHaveUnprintableMember(column) ? { ...column, definition: column.type } : column;
 
 /**
  * True if a column may differ even in a correct copy. JSON is sent as text, which has no decimals, dates or
@@ -48,10 +50,11 @@ export const verifyRange: VerifyRange = async ({ source, target }, table, range,
     for (const column of columns) if (await differs([...beside, column])) names.push(column.name);
     return names;
   };
-  const exact = table.columns.filter((column) => !mayBeInexact(column));
-  const doubtful = [...table.columns.filter(mayBeInexact), ...enumsAndSetsAsText(table)].filter(
-    ({ name }) => !named?.has(name),
-  );
+  const exact = table.columns.filter((column) => !mayBeInexact(column)).map(withoutMemberText);
+  const doubtful = [
+    ...table.columns.filter(mayBeInexact),
+    ...table.columns.filter(mayHaveUnprintableMember),
+  ].filter(({ name }) => !named?.has(name));
   if (!(await differs([...exact, ...doubtful]))) return { kind: 'proven', inexact: [] };
   if (!(await differs(exact))) return { kind: 'proven', inexact: await differing(doubtful, exact) };
   return { kind: 'different', columns: (await differs([])) ? [] : await differing(exact, []) };

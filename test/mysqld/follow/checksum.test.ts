@@ -272,6 +272,33 @@ describe('a checksum', { skip: noMysqld || without('current names of statements'
     }
   });
 
+  test('a comparison of two servers finds an ENUM or a SET member beyond U+FFFF that has become a question mark on the replica', async () => {
+    await run(original, 'CREATE DATABASE members CHARSET utf8mb4');
+    const unlogged = await open(replica);
+    await run(unlogged, 'SET sql_log_bin = 0');
+    for (const type of ['ENUM', 'SET']) {
+      for (const name of [`kept_${type}`, `lost_${type}`])
+        await run(
+          original,
+          `CREATE TABLE members.${name} (id INT PRIMARY KEY, v ${type}('😀', 'b'))`,
+          `INSERT INTO members.${name} VALUES (1, 1), (2, 2), (3, NULL)`,
+        );
+      await catchUp(pair(), 60);
+      await run(
+        unlogged,
+        `DROP TABLE members.lost_${type}`,
+        `CREATE TABLE members.lost_${type} (id INT PRIMARY KEY, v ${type}('?', 'b'))`,
+        `INSERT INTO members.lost_${type} VALUES (1, 1), (2, 2), (3, NULL)`,
+      );
+    }
+    const { equal, others } = await compare('members');
+    assert.equal(equal, 2);
+    assert.partialDeepStrictEqual(others, [
+      { table: { name: 'lost_ENUM' }, result: 'different', in: 'rows' },
+      { table: { name: 'lost_SET' }, result: 'different', in: 'rows' },
+    ]);
+  });
+
   test("the checksum's key ranges cover each row exactly once, whatever the type of the primary key", async () => {
     const keys = TYPES.filter(([type]) => !/TEXT|BLOB|JSON|GEOMETRY/.test(type));
     for (const [at, [type, values]] of keys.entries()) {
