@@ -385,6 +385,27 @@ describe('the Protected condition', () => {
     assert.deepEqual(summary(scene.settle()), ['Fresh', false]);
   });
 
+  test('one wrong row on secondaries that were cloned before counts as one repair, and gets its backup', () => {
+    const scene = aProtectedScene();
+    for (const ordinal of [1, 2]) scene.clone(ordinal, DIFFERS);
+    for (const ordinal of [1, 2]) {
+      assert.deepEqual(scene.settle().commands, rebuildOf(ordinal));
+      // A member reports no time of a clone while one is running.
+      Object.assign(scene, { away: [ordinal], says: { ...scene.says, [ordinal]: {} } });
+      scene.settle();
+      scene.clone(ordinal);
+    }
+    assert.equal(scene.settle().isBackupDue, true);
+    assert.deepEqual(
+      scene.status.rowComparison?.divergences?.map(({ repeats }) => repeats),
+      [undefined],
+    );
+    scene.backUp();
+    assert.equal(scene.settle().protection?.status, 'True');
+    scene.found[1] = { ...scene.found[1], ...DIFFERS };
+    assert.deepEqual(scene.settle().commands, rebuildOf(1));
+  });
+
   test("a restart that hides an applier's error does not count as a repair or as a second fault", () => {
     const scene = Object.assign(aProtectedScene(), { away: [1, 2] });
     for (const says of [stopped(1032), {}, stopped(1032), {}]) {

@@ -5,7 +5,7 @@
  */
 import { millisOf, timestamp } from '../../../api/timestamp.ts';
 import { isResourceError } from '../../../mysql/group/applier-error.ts';
-import { dataCopyIdOf } from '../../facts/differing-table-definitions.ts';
+import { dataCopyIdOf, isDataCopyReplaced } from '../../facts/differing-table-definitions.ts';
 import type { MemberView } from '../../facts/member-view.ts';
 import { type LastSuccessfulBackup, startedAt } from '../backup/desired-next-backup-deadline.ts';
 import {
@@ -85,16 +85,18 @@ function faultOf(member: MemberView, { primary, differences, isExplained }: Hist
  * Adds a fault to the last divergence, or begins a new one. A member that fails again after its clone always
  * begins a new one, even before the others are repaired. Otherwise members could take turns for ever.
  */
-function withFault(history: Divergence[], fault: Fault, { before, at }: History): Divergence[] {
+function withFault(history: Divergence[], fault: Fault, { before, staying, at }: History): Divergence[] {
   const last = history.at(-1);
   const earlier = last?.members?.find(({ name }) => name === fault.member.name);
-  const isSameCopy = earlier?.uuid === fault.member.uuid && earlier.clonedAt === fault.member.clonedAt;
+  const isSameCopy = earlier !== undefined && !isDataCopyReplaced(earlier, staying);
   const isOpen = last?.repairedAt === undefined;
   const isSameStop = isSameCopy && earlier.gtid !== undefined && earlier.gtid === fault.member.gtid;
   const since = fault.since === undefined ? undefined : timestamp(new Date(fault.since));
   if (last && (isSameStop || (isOpen && (!earlier || isSameCopy)))) {
     const { repairedAt: _, exactFrom: _from, ...reopened } = last;
-    const members = [...(last.members ?? []).filter((one) => one !== earlier), fault.member];
+    // A member reports no `clonedAt` while it is being cloned, so the recorded time stays.
+    const member = { ...fault.member, ...(earlier?.clonedAt && { clonedAt: earlier.clonedAt }) };
+    const members = [...(last.members ?? []).filter((one) => one !== earlier), member];
     const extended = {
       ...reopened,
       ...(last.since && since && since < last.since && { since }),
