@@ -1,6 +1,6 @@
 /**
  * Lets the standing comparison of the Mysql `m` finish a pass after the faults. It cannot finish one between
- * them, because all tables are due again whenever a member joins or leaves.
+ * them, because a pass starts again with each new primary and each clone.
  */
 import { readValue } from '../../src/mysql/agent-protocol/agent-published-values.ts';
 import type { RowComparisonReport } from '../../src/mysql/agent-protocol/row-comparison-codecs.ts';

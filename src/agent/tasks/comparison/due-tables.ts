@@ -58,6 +58,11 @@ export class DueTables {
     unseen: new Set<TrackedTable>(),
   };
   /**
+   * The keys of the queued tables, in the order in which they began to wait for the end of a scan. The first
+   * gets every second turn, so that a large table keeps half of the time beside any number of busy ones.
+   */
+  #waiting = new Set<string>();
+  /**
    * The keys of the tables that a prepared XA transaction may have written. Every server counts such a write
    * at XA PREPARE, but shows it only after XA COMMIT.
    */
@@ -88,8 +93,28 @@ export class DueTables {
     return earliest;
   }
 
-  /** Takes in a survey that began at the time `at`, and queues the tables that have changed. */
-  update({ tables, cascades, executed, prepared }: Survey, at: number): void {
+  /** Returns a copy that goes on independently of this one. */
+  copy(): DueTables {
+    const copy = new DueTables();
+    for (const table of this.all)
+      copy.#tables.set(table.key, { ...table, scan: structuredClone(table.scan) });
+    for (const name of ['altered', 'written', 'unseen'] as const)
+      for (const { key } of this.#queues[name]) {
+        const table = copy.#tables.get(key);
+        if (table) copy.#queues[name].add(table);
+      }
+    copy.#waiting = new Set(this.#waiting);
+    copy.#mayBePrepared = this.#mayBePrepared;
+    copy.#last = this.#last;
+    copy.#surveyedAt = this.#surveyedAt;
+    return copy;
+  }
+
+  /**
+   * Takes in a survey that began at the time `at`, and queues the tables that have changed. With `areAllDue`,
+   * it queues the others too. Running scans go on in either case.
+   */
+  update({ tables, cascades, executed, prepared }: Survey, at: number, areAllDue: boolean): void {
     const { written, renewed } = this.#takeChanges(tables);
     const touched = written.union(renewed);
     const mayBeCommitted = prepared === this.#last?.prepared ? new Set<string>() : this.#mayBePrepared;
@@ -98,7 +123,7 @@ export class DueTables {
     const isIdle = executed === this.#last?.executed;
     for (const table of this.all) {
       if (renewed.has(table.key)) continue;
-      if (changed.has(table.key) || deservesRetry(table, isIdle)) this.#markDue(table);
+      if (areAllDue || changed.has(table.key) || deservesRetry(table, isIdle)) this.#markDue(table);
       else if (!table.isDue && !table.scan && table.outcome === 'equal') table.equalUntil = at;
     }
     this.#last = { executed, prepared };
@@ -108,7 +133,9 @@ export class DueTables {
   /** Returns the table whose turn it is, with its scan. The caller compares one range and calls `record`. */
   next(): (TrackedTable & { scan: Scan }) | undefined {
     const queues = Object.values(this.#queues).filter(({ size }) => size > 0);
-    const [table] = queues[this.#turn % queues.length] ?? [];
+    const [inTurn] = queues[Math.floor(this.#turn / 2) % queues.length] ?? [];
+    const [longestWaiting = ''] = this.#waiting;
+    const table = this.#turn % 2 === 0 ? this.#tables.get(longestWaiting) : inTurn;
     if (!table) return undefined;
     if (!table.scan) table.isDue = false;
     return Object.assign(table, {
@@ -133,7 +160,8 @@ export class DueTables {
     table.outcome = scan.doubt ? 'undecided' : scan.differing.size > 0 ? 'different' : 'equal';
     table.doubts = scan.doubt ? { count: (table.doubts?.count ?? 0) + 1, why: scan.doubt } : undefined;
     if (table.outcome === 'equal') table.equalUntil = table.isDue ? scan.since : this.#surveyedAt;
-    if (table.isDue) this.#queues.written.add(table);
+    this.#waiting.delete(table.key);
+    if (table.isDue) this.#markDue(table);
   }
 
   /** Stores the surveyed tables. Returns the keys of the written ones, and of the new or altered ones. */
@@ -159,17 +187,19 @@ export class DueTables {
 
   #renew(key: string, surveyed: SurveyedTable, equalUntil: number | undefined): void {
     const known = this.#tables.get(key);
-    if (known) this.#forget(known);
+    if (known) this.#dequeue(known);
     // Finish a running scan before the next one, or regular DDL would keep a large table's end from being
     // read.
     const scan = known?.scan && { ...known.scan, since: equalUntil };
     const table = { key, surveyed, isDue: true, equalUntil, scan };
     this.#tables.set(key, table);
     this.#queues[known ? 'altered' : 'unseen'].add(table);
+    this.#waiting.add(key);
   }
 
   #markDue(table: TrackedTable): void {
     table.isDue = true;
+    this.#waiting.add(table.key);
     if (this.#queues.altered.has(table)) return;
     this.#queues.unseen.delete(table);
     this.#queues.written.add(table);
@@ -177,6 +207,7 @@ export class DueTables {
 
   #forget(table: TrackedTable): void {
     this.#dequeue(table);
+    this.#waiting.delete(table.key);
     this.#tables.delete(table.key);
   }
 

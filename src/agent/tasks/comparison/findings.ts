@@ -41,6 +41,12 @@ export class Findings {
     for (const uuid of [...this.#known.keys()].slice(0, -MAX_SECONDARIES)) this.#known.delete(uuid);
   }
 
+  /** Adds the known differences to the scans that are resumed, which may already be past the wrong rows. */
+  addTo(tables: DueTables): void {
+    for (const { key, scan } of tables.all)
+      for (const { uuid, differences } of this.#online) if (differences.has(key)) scan?.differing.add(uuid);
+  }
+
   /** Records one range of a scan. A difference ends only with a whole scan that leaves no doubt. */
   record(table: TrackedTable, scan: Scan, { differing }: RangeResult<string>): void {
     for (const { uuid, differences, equalUntil } of this.#online) {

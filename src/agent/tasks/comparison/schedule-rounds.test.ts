@@ -13,6 +13,8 @@ interface FakeTable {
   definition: number;
   /** The secondaries that differ in the table's last range. */
   differsOn?: string[];
+  /** The secondaries that differ in the first range of a table with several. */
+  startDiffersOn?: string[];
   /** The number of reads that are going to fail. */
   failures?: number;
 }
@@ -89,11 +91,11 @@ class FakeGroup {
         if (table.failures && table.failures--)
           return { differing: new Map(), doubt: 'it is locked', hasFailed: true };
         const done = Number(cursor?.key ?? 0) + 1;
-        if (done < table.ranges) return { differing: new Map(), next: { key: `${done}`, after: [] } };
+        const isLast = done >= table.ranges;
+        const wrong = isLast ? table.differsOn : done === 1 ? table.startDiffersOn : [];
         return {
-          differing: new Map(
-            uuids.filter((uuid) => table.differsOn?.includes(uuid)).map((uuid) => [uuid, 'v']),
-          ),
+          differing: new Map(uuids.filter((uuid) => wrong?.includes(uuid)).map((uuid) => [uuid, 'v'])),
+          ...(!isLast && { next: { key: `${done}`, after: [] } }),
         };
       },
       takeWork() {
@@ -329,4 +331,71 @@ test('the reconciler is notified when a renamed table that differed is finally f
   await group.after(300);
   assert.ok((group.on('b')?.equalUntil ?? 0) > differsAfter);
   assert.equal(group.run.publisher.changeCount, changeCount + 1);
+});
+
+/** Writes to all tables every 20 s until `equalUntil` advances, and returns the seconds that this took. */
+async function secondsOfPass(group: FakeGroup): Promise<number> {
+  const before = group.on('b')?.equalUntil;
+  for (let seconds = 20; seconds < 10_000; seconds += 20) {
+    for (const name of group.tables.keys()) group.write(name);
+    await group.after(20);
+    if (group.on('b')?.equalUntil !== before) return seconds;
+  }
+  return assert.fail('the pass does not end');
+}
+
+test('a pass over a large table beside 20 busy small ones takes at most 2.5 times as long as alone', async (t) => {
+  const small = Object.fromEntries(Array.from({ length: 20 }, (_, at) => [`small${at}`, 2]));
+  const alone = await secondsOfPass(Object.assign(new FakeGroup({ large: 800 }), { rangeMs: 100 }));
+  const group = Object.assign(new FakeGroup({ ...small, large: 800 }), { rangeMs: 100 });
+  for (const pass of ['first', 'second']) {
+    const ratio = (await secondsOfPass(group)) / alone;
+    t.diagnostic(`the ${pass} pass takes ${ratio.toFixed(2)} times as long`);
+    assert.ok(ratio <= 2.5, `${pass}: ${ratio}`);
+  }
+});
+
+test('restarts of the secondaries keep the progress of a pass', async () => {
+  const group = Object.assign(new FakeGroup({ t: 300 }), { rangeMs: 100 });
+  const all = group.secondaries;
+  for (const staying of ['b', 'c', 'b', 'c']) {
+    group.secondaries = all;
+    await group.after(100);
+    group.secondaries = all.filter(({ uuid }) => uuid === staying);
+    await group.after(10);
+  }
+  group.secondaries = all;
+  assert.equal(group.on('b')?.equalUntil, undefined);
+  await group.after(200);
+  assert.ok(group.on('b')?.equalUntil && group.on('c')?.equalUntil);
+});
+
+test('what was read while a secondary was away does not count for it, and a clone starts the pass again', async () => {
+  for (const [returning, count] of [
+    [{ uuid: 'b' }, 1],
+    [{ uuid: 'b', clonedAt: 7 }, 0],
+  ] as const) {
+    const group = Object.assign(new FakeGroup({ t: 200 }), { rangeMs: 100 });
+    group.write('t', { differsOn: ['b'] });
+    await group.after(200);
+    group.secondaries = [{ uuid: 'c' }];
+    await group.after(200);
+    assert.ok(group.on('c')?.equalUntil);
+    group.secondaries = [returning, { uuid: 'c' }];
+    await group.after(200);
+    assert.deepEqual([group.on('b')?.count, group.on('b')?.equalUntil], [count, undefined]);
+  }
+});
+
+test('a resumed scan does not end a difference that was found meanwhile in the rows behind it', async () => {
+  const group = Object.assign(new FakeGroup({ t: 200 }), { rangeMs: 100 });
+  await group.after(200);
+  group.secondaries = [{ uuid: 'c' }];
+  group.write('t', { startDiffersOn: ['c'] });
+  await group.after(300);
+  group.secondaries = [{ uuid: 'b' }, { uuid: 'c' }];
+  for (let left = 40; left > 0; left -= 1) {
+    await group.after(10);
+    assert.equal(group.on('c')?.count, 1);
+  }
 });

@@ -44,7 +44,10 @@ export class StandingComparison {
   readonly #onChange: (comparison: Comparison) => void;
   #findings = new Findings();
   #tables = new DueTables();
-  #secondaries = '';
+  /** The secondaries that `#tables` is about, each as its uuid and the time of its last clone. */
+  #secondaries: ReadonlySet<string> = new Set();
+  /** The progress at the moment when a secondary last left. What is read in its absence does not cover it. */
+  #beforeAbsence: { readonly secondaries: ReadonlySet<string>; readonly tables: DueTables } | undefined;
   #accepted: ReadonlySet<string> = new Set();
   #share: TimeShare;
 
@@ -61,6 +64,7 @@ export class StandingComparison {
     if (!this.#accepted.isSubsetOf(accepted)) {
       this.#findings = new Findings();
       this.#tables = new DueTables();
+      this.#beforeAbsence = undefined;
     }
     this.#accepted = accepted;
   }
@@ -97,18 +101,34 @@ export class StandingComparison {
     const at = clock.date();
     const survey = await group.survey();
     signal.throwIfAborted();
-    const secondaries = JSON.stringify(group.secondaries);
-    // A secondary that has joined or was cloned may differ in any table.
-    if (secondaries !== this.#secondaries) this.#tables = new DueTables();
-    this.#secondaries = secondaries;
     this.#findings.setOnline(group.secondaries);
+    const secondaries = new Set(group.secondaries.map(({ uuid, clonedAt }) => `${uuid} ${clonedAt}`));
+    const haveChanged = secondaries.symmetricDifference(this.#secondaries).size > 0;
+    if (haveChanged) this.#changeSecondaries(secondaries);
     const compared = new Map([...survey.tables].filter(([, table]) => !this.#isAccepted(table)));
-    this.#tables.update({ ...survey, tables: compared }, at);
+    // A restart resets a secondary's counts of writes, so the survey cannot tell which tables are unchanged.
+    this.#tables.update({ ...survey, tables: compared }, at, haveChanged);
     this.executed = survey.executed;
     const work = group.takeWork();
     this.surveyAt = clock.now() + Math.max(2 * repeat, this.#share.periodFor(work) / SURVEY_SHARE);
     this.#report();
     await this.#share.spend(work, signal);
+  }
+
+  /** Goes on with the progress that holds for all of these secondaries. A new or cloned one has none. */
+  #changeSecondaries(secondaries: ReadonlySet<string>): void {
+    const saved = this.#beforeAbsence;
+    if (secondaries.isSubsetOf(this.#secondaries)) {
+      this.#beforeAbsence = { secondaries: this.#secondaries, tables: this.#tables.copy() };
+    } else if (saved && secondaries.isSubsetOf(saved.secondaries)) {
+      this.#tables = saved.tables.copy();
+      this.#findings.addTo(this.#tables);
+      if (secondaries.size === saved.secondaries.size) this.#beforeAbsence = undefined;
+    } else {
+      this.#tables = new DueTables();
+      this.#beforeAbsence = undefined;
+    }
+    this.#secondaries = secondaries;
   }
 
   #isAccepted(table: TableName): boolean {
