@@ -37,6 +37,12 @@ const SYSTEM = SYSTEM_SCHEMAS.map(quoteText).join();
 const TABLES = `${SELECT} TABLE_SCHEMA, TABLE_NAME, CONCAT(UNIX_TIMESTAMP(CREATE_TIME), IF(CREATE_TIME >= NOW() - INTERVAL 1 SECOND, '+', '')),
     CREATE_OPTIONS LIKE '%partitioned%'
   FROM information_schema.TABLES WHERE ENGINE = 'InnoDB' AND TABLE_SCHEMA NOT IN (${SYSTEM}) LIMIT ${MAX_TABLES + 1}`;
+/**
+ * The ids of the tablespaces, which are named `schema/table` if they hold one whole table. A rename keeps
+ * CREATE_TIME and resets the count of writes, so only this id shows that a name belongs to another table.
+ */
+const TABLESPACES = `${SELECT} NAME, SPACE FROM information_schema.INNODB_TABLESPACES_BRIEF
+  WHERE NAME NOT LIKE '%#p#%' LIMIT ${2 * MAX_TABLES}`;
 const CASCADES = `${SELECT} UNIQUE_CONSTRAINT_SCHEMA, REFERENCED_TABLE_NAME, CONSTRAINT_SCHEMA, TABLE_NAME
   FROM information_schema.REFERENTIAL_CONSTRAINTS WHERE UPDATE_RULE IN ('CASCADE', 'SET NULL') OR DELETE_RULE IN ('CASCADE', 'SET NULL')`;
 const WRITES = `${SELECT} OBJECT_SCHEMA, OBJECT_NAME, COUNT_WRITE
@@ -49,7 +55,10 @@ const COUNTS_WRITES = `SELECT
   AND NOT EXISTS (SELECT 1 FROM performance_schema.setup_objects WHERE OBJECT_TYPE = 'TABLE' AND ENABLED = 'NO' AND OBJECT_SCHEMA NOT IN (${SYSTEM}))
   AND @@performance_schema_max_table_instances <> 0 AND @@performance_schema_max_table_handles <> 0 AND @@performance_schema_max_index_stat <> 0
   AND NOT EXISTS (SELECT 1 FROM performance_schema.global_status WHERE VARIABLE_VALUE > 0 AND VARIABLE_NAME IN
-    ('Performance_schema_table_instances_lost', 'Performance_schema_table_handles_lost', 'Performance_schema_index_stat_lost'))`;
+    ('Performance_schema_table_instances_lost', 'Performance_schema_index_stat_lost'))`;
+/** The server's counts of statements that can rename a table, and of uses of a table that it missed. */
+const COUNTERS =
+  "SHOW GLOBAL STATUS WHERE Variable_name IN ('Com_alter_table', 'Com_rename_table', 'Performance_schema_table_handles_lost')";
 
 const keyOf = (schema: string | null = '', name: string | null = ''): string =>
   quoteTable({ schema: schema ?? '', name: name ?? '' });
@@ -60,6 +69,11 @@ async function writesOn(db: Queryable): Promise<ReadonlyMap<string, string> | un
   if (isCounting !== '1') return undefined;
   const rows = await db.query(WRITES, QUERY_TIMEOUT_MS);
   return new Map(rows.map(([schema, name, count]) => [keyOf(schema, name), count ?? '']));
+}
+
+/** Runs a query for names and values, and returns the values by name. */
+async function valuesOf(db: Queryable, sql: string): Promise<ReadonlyMap<string, string>> {
+  return new Map((await db.query(sql, QUERY_TIMEOUT_MS)).map(([name, value]) => [name ?? '', value ?? '']));
 }
 
 /**
@@ -76,16 +90,28 @@ export async function surveyWrites({ original, copies }: Servers): Promise<Surve
   const listed = await query(TABLES);
   if (listed.length > MAX_TABLES) throw new Undecided(`there are more than ${MAX_TABLES} tables`);
   const counts = await settleAllOrThrow([original, ...copies].map(({ db }) => writesOn(db)));
+  const counters = await settleAllOrThrow([original, ...copies].map(({ db }) => valuesOf(db, COUNTERS)));
+  const counted = (name: string): number =>
+    counters.reduce((sum, own) => sum + Number(own.get(name) ?? 0), 0);
+  // A statement that gets no table handle is not counted, but raises this counter. So all tables look written
+  // while it rises, and no longer.
+  const uncounted = counted('Performance_schema_table_handles_lost');
+  const tablespaces = await valuesOf(original.db, TABLESPACES);
   // EXCHANGE PARTITION moves rows without a write and keeps CREATE_TIME. So each ALTER TABLE counts as a
   // write to all partitioned tables.
-  const [[, alters] = []] = await query("SHOW GLOBAL STATUS LIKE 'Com_alter_table'");
+  const alters = counted('Com_alter_table');
+  const renames = counted('Com_rename_table');
   const tables = new Map<string, SurveyedTable>();
-  for (const [schema, name, definition, isPartitioned] of listed) {
+  for (const [schema, name, createdAt, isPartitioned] of listed) {
     const key = keyOf(schema, name);
+    const tablespace = tablespaces.get(`${schema}/${name}`);
+    const definition = [createdAt, tablespace].join();
+    // Without a tablespace of its own, any statement that can rename a table counts as a write to it.
+    const moves = isPartitioned === '1' || tablespace === undefined ? alters + renames : '';
     const writes = counts.includes(undefined)
       ? executed
-      : [isPartitioned === '1' ? alters : '', ...counts.map((own) => own?.get(key))].join();
-    tables.set(key, { schema: schema ?? '', name: name ?? '', definition: definition ?? '', writes });
+      : [uncounted, moves, ...counts.map((own) => own?.get(key))].join();
+    tables.set(key, { schema: schema ?? '', name: name ?? '', definition, writes });
   }
   const cascades = (await query(CASCADES)).map(
     ([parentSchema, parent, schema, child]) => [keyOf(parentSchema, parent), keyOf(schema, child)] as const,

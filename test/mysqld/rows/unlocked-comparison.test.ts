@@ -73,7 +73,7 @@ describe('the standing comparison', {
   });
 
   before(async () => {
-    source = stack.use(await Outside.create(INSTALLED));
+    source = stack.use(await Outside.create(INSTALLED, 'performance_schema_max_table_handles=1024'));
     replica = stack.use(await Outside.create(INSTALLED));
     for (const server of [source, replica])
       await server.sql('SET GLOBAL sync_binlog = 0, GLOBAL innodb_flush_log_at_trx_commit = 0');
@@ -246,7 +246,7 @@ describe('the standing comparison', {
     assert.deepEqual(await changedBy(() => write('INSERT INTO `ü.x` VALUES (1)')), ['ü.x']);
     assert.deepEqual(
       await changedBy(() => write('ALTER TABLE parts EXCHANGE PARTITION p0 WITH TABLE `ü.x`')),
-      ['parts'],
+      ['parts', 'ü.x'],
     );
     assert.deepEqual(await changedBy(() => write('ALTER TABLE p ADD v INT DEFAULT 3')), ['p', 'parts']);
   });
@@ -261,6 +261,33 @@ describe('the standing comparison', {
     assert.notEqual((await surveyWrites(servers())).prepared, '');
     await write("XA COMMIT 'x'");
     assert.equal((await surveyWrites(servers())).prepared, '');
+  });
+
+  for (const tablespace of ['innodb_file_per_table', 'innodb_system'])
+    test(`the survey shows a swap of two tables of the same second in ${tablespace}`, async () => {
+      const columns = `(id INT PRIMARY KEY) TABLESPACE ${tablespace}`;
+      await write(`SET timestamp = 1700000000; CREATE TABLE a ${columns}; CREATE TABLE b ${columns};
+        SET timestamp = DEFAULT`);
+      const times = await original.query(
+        "SELECT DISTINCT CREATE_TIME FROM information_schema.TABLES WHERE TABLE_NAME IN ('a', 'b')",
+      );
+      assert.equal(times.length, 1);
+      for (const swap of [
+        'RENAME TABLE a TO spare, b TO a, spare TO b',
+        'ALTER TABLE a RENAME spare; ALTER TABLE b RENAME a; ALTER TABLE spare RENAME b',
+      ])
+        assert.deepEqual(await changedBy(() => write(`REPLACE a VALUES (1); ${swap}`)), ['a', 'b', 'parts']);
+      await write('DROP TABLE a, b');
+    });
+
+  test('the survey shows all tables as written while table handles run out, and no longer', async () => {
+    const lost = "SHOW GLOBAL STATUS LIKE 'Performance_schema_table_handles_lost'";
+    const aliases = Array.from({ length: 2_000 }, (_, at) => `p AS p${at} READ`).join();
+    const overflow = () => writer.results(`LOCK TABLES ${aliases}; UNLOCK TABLES`);
+    assert.ok((await changedBy(overflow)).includes('hot'));
+    assert.notEqual((await original.query(lost))[0]?.[1], '0');
+    await writer.results('FLUSH LOCAL TABLES');
+    assert.deepEqual(await changedBy(() => write('INSERT INTO p (id) VALUES (3)')), ['p']);
   });
 
   test('if a server does not count writes, each transaction makes all tables look written', async () => {
