@@ -1577,7 +1577,7 @@ spec:
                       description: >-
                         All tables were found equal on all members, with the writes up to this time. It advances only after writes, at most
                         every ten minutes and at least with the hourly reconcile.
-                    notCompared: { type: string, description: "Why a table, or all of them, could not be compared in several attempts." }
+                    notCompared: { type: string, description: "Why a table, or all of them, could not be compared in several attempts or within 24 hours." }
                     differences:
                       type: array
                       description: Members whose rows differ.

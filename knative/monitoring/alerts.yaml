@@ -93,6 +93,18 @@ spec:
             summary: A restore of the Mysql {{ $labels.namespace }}/{{ $labels.name }} differs from its live data
             description: Within the last hour, a verification's restore was known to have other rows than the live data
             runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlrestorediffers
+        - alert: MysqlRowsNotCompared
+          # The age of mysql_cluster_rows_equal_until would not do, because it also grows in an idle group.
+          expr: |
+            max by (namespace, name) (mysql_cluster_row_comparison_info{not_compared!=""})
+            and on (namespace, name) max by (namespace, name) (mysql_cluster_size) > 0
+            unless on (namespace, name) mysql_cluster_sleep_info{phase!=""}
+          for: 1h
+          labels: { severity: warning }
+          annotations:
+            summary: The comparison of the members of the Mysql {{ $labels.namespace }}/{{ $labels.name }} does not finish
+            description: For an hour, status.rowComparison.notCompared has named an obstacle. A Mysql that hibernates or sleeps does not count
+            runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlrowsnotcompared
         - alert: MysqlFollowBroken
           expr: max by (namespace, name) (mysql_cluster_follow_info{channel="Broken"})
           for: 5m

@@ -58,6 +58,10 @@ spec:
         - name: rows_equal_until
           help: Up to when all tables were found equal on all members of a group; 0 if never
           each: { type: Gauge, gauge: { path: [status, rowComparison, equalUntil], nilIsZero: true } }
+        - name: row_comparison_info
+          help: 1 for each Mysql; while the standing comparison does not finish, the label not_compared has status.rowComparison.notCompared
+          labelsFromPath: { not_compared: [status, rowComparison, notCompared] }
+          each: { type: Info, info: { path: [metadata], labelsFromPath: { uid: [uid] } } }
         - name: member_lag_seconds
           help: How far a secondary is behind, rounded down as in status.members[].lagSeconds; 0 for any other member
           each:

@@ -2068,7 +2068,7 @@ rowComparison?: {
  */
 equalUntil?: string
 /**
- * Why a table, or all of them, could not be compared in several attempts.
+ * Why a table, or all of them, could not be compared in several attempts or within 24 hours.
  */
 notCompared?: string
 /**

@@ -118,8 +118,20 @@ const unknownFor = (minutes: number) => ({
   [condition('Available', 'Unknown')]: lately(minutes, 1),
 });
 
+const NOT_COMPARED = `mysql_cluster_row_comparison_info{${SHOP}, not_compared="app.t: it is locked"}`;
+
 const CASES: readonly (readonly [string, Series, readonly string[]])[] = [
   ['a healthy cluster', HEALTHY, []],
+  ['a table that cannot be compared', but({ [NOT_COMPARED]: always(1) }), ['MysqlRowsNotCompared']],
+  ['a brief obstacle to the comparison', but({ [NOT_COMPARED]: lately(30, 1) }), []],
+  [
+    'an idle group that was last compared long ago',
+    but({
+      [`mysql_cluster_row_comparison_info{${SHOP}}`]: always(1),
+      [`mysql_cluster_rows_equal_until{${SHOP}}`]: since(100_000),
+    }),
+    [],
+  ],
   ['a secondary within its bound', but({ [`mysql_cluster_member_lag_seconds{${SHOP}}`]: always(120) }), []],
   [
     'a member whose volume hangs',

@@ -51,7 +51,7 @@ export interface RowComparisonReport {
   readonly hasTables?: true;
   /** True if spec.rowComparison.acceptedTables names a table, in which secondaries may therefore differ. */
   readonly acceptsTables?: true;
-  /** Why a table, or all of them, could not be compared in several attempts. */
+  /** Why a table, or all of them, could not be compared in several attempts or within 24 hours. */
   readonly notCompared?: string;
 }
 

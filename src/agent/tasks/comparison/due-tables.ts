@@ -34,6 +34,9 @@ export interface TrackedTable {
 /** The number of attempts before an obstacle counts. Most are brief, such as DDL or replica lag. */
 export const ATTEMPTS = 3;
 
+/** How long `equalUntil` may stand still while tables wait for a turn. */
+const MAX_STANDSTILL_HOURS = 24;
+
 /** Adds the tables that cascades reach from these, because InnoDB does not count a cascade as a write. */
 function withChildren(keys: Set<string>, cascades: Survey['cascades']): ReadonlySet<string> {
   const children = groupBy(cascades, ([parent]) => parent);
@@ -70,6 +73,8 @@ export class DueTables {
   #last: Pick<Survey, 'executed' | 'prepared'> | undefined;
   #turn = 0;
   #surveyedAt: number | undefined;
+  /** The value of `equalUntil` at the last survey, and since when tables have waited without moving it. */
+  #standstill: { readonly equalUntil: number | undefined; readonly since: number } | undefined;
 
   get all(): Iterable<TrackedTable> {
     return this.#tables.values();
@@ -93,6 +98,22 @@ export class DueTables {
     return earliest;
   }
 
+  /** The table that keeps `equalUntil` from advancing, and why. A table that differs is no obstacle. */
+  get obstacle(): { readonly table: SurveyedTable; readonly why: string } | undefined {
+    for (const { surveyed, doubts } of this.all)
+      if (doubts && doubts.count >= ATTEMPTS) return { table: surveyed, why: doubts.why };
+    const { equalUntil } = this;
+    if (!this.#standstill || this.#standstill.equalUntil !== equalUntil) return undefined;
+    if ((this.#surveyedAt ?? 0) - this.#standstill.since < MAX_STANDSTILL_HOURS * 3_600_000) return undefined;
+    const why = `no pass has ended for ${MAX_STANDSTILL_HOURS} hours. Raise spec.rowComparison.timePercent`;
+    for (const key of this.#waiting) {
+      const table = this.#tables.get(key);
+      if (table && table.equalUntil === equalUntil && table.outcome !== 'different')
+        return { table: table.surveyed, why };
+    }
+    return undefined;
+  }
+
   /** Returns a copy that goes on independently of this one. */
   copy(): DueTables {
     const copy = new DueTables();
@@ -106,6 +127,7 @@ export class DueTables {
     copy.#waiting = new Set(this.#waiting);
     copy.#mayBePrepared = this.#mayBePrepared;
     copy.#last = this.#last;
+    copy.#standstill = this.#standstill;
     copy.#surveyedAt = this.#surveyedAt;
     return copy;
   }
@@ -115,6 +137,9 @@ export class DueTables {
    * it queues the others too. Running scans go on in either case.
    */
   update({ tables, cascades, executed, prepared }: Survey, at: number, areAllDue: boolean): void {
+    const { equalUntil } = this;
+    if (this.#waiting.size === 0 || equalUntil !== this.#standstill?.equalUntil)
+      this.#standstill = { equalUntil, since: at };
     const { written, renewed } = this.#takeChanges(tables);
     const touched = written.union(renewed);
     const mayBeCommitted = prepared === this.#last?.prepared ? new Set<string>() : this.#mayBePrepared;
@@ -189,9 +214,9 @@ export class DueTables {
     const known = this.#tables.get(key);
     if (known) this.#dequeue(known);
     // Finish a running scan before the next one, or regular DDL would keep a large table's end from being
-    // read.
-    const scan = known?.scan && { ...known.scan, since: equalUntil };
-    const table = { key, surveyed, isDue: true, equalUntil, scan };
+    // read. That scan can find a difference, but cannot show that the table is equal.
+    const scan = known?.scan && { ...known.scan, doubt: 'it is altered more often than a scan of it takes' };
+    const table = { key, surveyed, isDue: true, equalUntil, scan, doubts: known?.doubts };
     this.#tables.set(key, table);
     this.#queues[known ? 'altered' : 'unseen'].add(table);
     this.#waiting.add(key);

@@ -399,3 +399,34 @@ test('a resumed scan does not end a difference that was found meanwhile in the r
     assert.equal(group.on('c')?.count, 1);
   }
 });
+
+test('a table that is altered more often than its scan takes is named, until a scan ends without DDL', async () => {
+  const group = Object.assign(await aComparedGroup(), { rangeMs: 100 });
+  for (let definition = 1; definition <= 15; definition += 1) {
+    group.write('t', { definition, ranges: 100 });
+    await group.after(60);
+    if (definition <= 5) assert.equal(group.report?.notCompared, undefined);
+  }
+  assert.equal(group.report?.notCompared, 'app.t: it is altered more often than a scan of it takes');
+  const equalUntil = group.on('b')?.equalUntil ?? assert.fail();
+  await group.after(600);
+  assert.equal(group.report?.notCompared, undefined);
+  assert.ok((group.on('b')?.equalUntil ?? 0) > equalUntil);
+});
+
+const HOUR_SECONDS = 3_600;
+
+test('a table that holds back the time up to which all are equal for a day is named, and idle time does not count', async () => {
+  const group = await aComparedGroup({ small: 1, large: 1 });
+  await group.after(25 * HOUR_SECONDS);
+  // A range takes 100 s with its pause, so the scan takes 25 hours.
+  group.rangeMs = 5_000;
+  group.write('large', { ranges: 900 });
+  await group.after(23 * HOUR_SECONDS);
+  assert.equal(group.report?.notCompared, undefined);
+  group.write('small');
+  await group.after(1.5 * HOUR_SECONDS);
+  assert.match(group.report?.notCompared ?? '', /^app\.large: no pass has ended for 24 hours/);
+  await group.after(HOUR_SECONDS);
+  assert.equal(group.report?.notCompared, undefined);
+});

@@ -11,7 +11,7 @@ import type { Cursor, Pacing, RangeResult } from '../../../mysql/checksum/compar
 import type { Survey } from '../../../mysql/checksum/survey-writes.ts';
 import { shownTable, type TableName } from '../../../mysql/sql/catalog.ts';
 import type { Context } from '../task-types.ts';
-import { ATTEMPTS, DueTables, deservesRetry } from './due-tables.ts';
+import { DueTables, deservesRetry } from './due-tables.ts';
 import { Findings, type Secondary } from './findings.ts';
 import { TimeShare } from './time-share.ts';
 
@@ -137,11 +137,11 @@ export class StandingComparison {
   }
 
   #report(): void {
-    const stuck = [...this.#tables.all].find(({ doubts }) => doubts && doubts.count >= ATTEMPTS);
+    const { obstacle } = this.#tables;
     this.#onChange({
       secondaries: this.#findings.report(this.#tables),
       ...(this.#tables.size > 0 && { hasTables: true }),
-      ...(stuck && { notCompared: `${shownTable(stuck.surveyed)}: ${stuck.doubts?.why}` }),
+      ...(obstacle && { notCompared: `${shownTable(obstacle.table)}: ${obstacle.why}` }),
     });
   }
 }
