@@ -21,6 +21,7 @@ import type { OwnGtids } from './base/own-gtids.ts';
 import { ER_RUN_HOOK, type Primary } from './base/primary.ts';
 import { commitNothing, NeedsRestore } from './base/session.ts';
 import type { ForeignKey } from './base/table-shape.ts';
+import { readServerZone } from './base/time-zone.ts';
 import { findTargets, foreignKeysOf, type TargetContext } from './find-targets.ts';
 import { followParents } from './follow-parents.ts';
 import type { Journal, PartRange } from './merge/changes.ts';
@@ -80,6 +81,7 @@ export class Undo {
   static async prepare(context: UndoContext): Promise<Undo> {
     const { primary, own, recording, log } = context;
     await primary.run((db) => followParents(db, recording, log.ddl));
+    recording.workspace.serverZone = await primary.run(readServerZone);
     const definitions = new Definitions(recording, own);
     definitions.executed = await primary.executed();
     const parts = {

@@ -17,6 +17,7 @@ import type { OwnGtids } from '../base/own-gtids.ts';
 import type { Primary } from '../base/primary.ts';
 import { commitNothing, type UndoSession } from '../base/session.ts';
 import { isSameTable } from '../base/table-shape.ts';
+import { inZone, lineForAnyZone } from '../base/time-zone.ts';
 import type { DroppedColumn, DroppedTable, Recording } from '../record/recording.ts';
 import { accountOf, createStored, triggerOn } from './stored-objects.ts';
 
@@ -262,8 +263,11 @@ export class Definitions {
     const [present] = await listColumns(db, location.schema, [location.name]);
     const previous = predecessors.findLast((name) => present?.columns.some((one) => one.name === name));
     const place = previous === undefined ? 'FIRST' : `AFTER ${quoteName(previous)}`;
-    await db.execute(
-      `${bytesOf(`ALTER TABLE ${quoteTable(location)} ADD COLUMN`)} ${column.line} ${bytesOf(place)}, ${how}`,
+    // If MySQL rebuilds the table, it computes the functional indexes anew.
+    await inZone(db, this.#recording.workspace.serverZone, () =>
+      db.execute(
+        `${bytesOf(`ALTER TABLE ${quoteTable(location)} ADD COLUMN`)} ${lineForAnyZone(column)} ${bytesOf(place)}, ${how}`,
+      ),
     );
   }
 

@@ -21,6 +21,7 @@ import {
   namesOf,
   type TableShape,
 } from '../base/table-shape.ts';
+import { hasVirtualValues, inZone, UTC } from '../base/time-zone.ts';
 import { type Journal, mayChange } from '../merge/changes.ts';
 import { tableNamed, type WorkingTables } from '../merge/working-tables.ts';
 import {
@@ -226,6 +227,7 @@ class Sender {
     const { workspace } = this.#journal;
     const { shape, encoder, location } = this.table;
     const key = this.#placesOf(namesOf(shape.key));
+    const zone = hasVirtualValues(shape) ? workspace.serverZone : UTC;
     const total = await workspace.db.number('SELECT MAX(place) FROM different');
     for (let first = 1; first <= total; first += ENCODED_ROWS) {
       const batch = { kind, first, last: first + ENCODED_ROWS - 1 };
@@ -233,19 +235,28 @@ class Sender {
       workspace.say(`writing to ${shownTable(shape)}: ${Math.floor((100 * first) / total)} %`);
       const [rows = [], others] = await workspace.encode(encodeListed(this.table, batch));
       const { schema: database, name: table } = location() ?? shape;
-      for await (const { map, image } of rows) {
-        this.#target ??= { ...map, database, table, hasGeneratedKey: hasGeneratedKey(shape) };
-        const merged: RowImage | undefined = (await others?.next())?.value?.image;
-        const change = kind === 'insert' ? { after: image } : changeOf(key, image, merged);
-        this.leavesUnchecked ||= this.#leavesParent(change) && !isChecked(change);
-        await this.#primary.queueRow(this.#target, change, isChecked(change));
-      }
-      await others?.return(undefined);
-      await this.#primary.sendRows();
+      await inZone(this.#primary, zone, async () => {
+        for await (const { map, image } of rows) {
+          this.#target ??= { ...map, database, table, hasGeneratedKey: hasGeneratedKey(shape) };
+          const merged: RowImage | undefined = (await others?.next())?.value?.image;
+          const change =
+            kind === 'insert'
+              ? { after: withoutVirtual(shape, image) }
+              : changeOf(key, image, merged && withoutVirtual(shape, merged));
+          this.leavesUnchecked ||= this.#leavesParent(change) && !isChecked(change);
+          await this.#primary.queueRow(this.#target, change, isChecked(change));
+        }
+        await others?.return(undefined);
+        await this.#primary.sendRows();
+      });
       await workspace.db.run(`TRUNCATE ${encoder}`);
     }
   }
 }
+
+/** Removes the values of virtual columns, which were computed in UTC, so that the primary computes them. */
+const withoutVirtual = ({ columns }: TableShape, image: RowImage): RowImage =>
+  image.map((value, place) => (columns[place]?.generated === 'virtual' ? undefined : value));
 
 const isInPlace = ({ shape, location }: WorkingTables): boolean => location()?.name === shape.name;
 

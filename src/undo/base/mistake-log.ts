@@ -8,6 +8,7 @@ import type { Query } from '../../backup/history/query.ts';
 import { Permanent } from '../../errors.ts';
 import { columnClausesIn } from '../../mysql/binlog/column-clauses.ts';
 import { filterTransactions } from '../../mysql/binlog/filter-transactions.ts';
+import { clockIn } from '../../mysql/binlog/query-event.ts';
 import { type RowEvent, readRowEvents } from '../../mysql/binlog/read-row-events.ts';
 import type { TransactionSummary } from '../../mysql/binlog/summarize-transactions.ts';
 import {
@@ -180,6 +181,7 @@ export class MistakeLog {
         time: microTimestamp(committedAt),
         changes: this.#folded(changes),
         clauses,
+        timeZone: alterEvent && clockIn(alterEvent).timeZone,
         isMistake,
       });
     }

@@ -16,6 +16,8 @@ export interface LoggedDdl {
   readonly changes: readonly Change[];
   /** What the statement does to columns, if it is an ALTER TABLE. */
   readonly clauses: readonly ColumnClause[];
+  /** The time zone of the session, if the statement is an ALTER TABLE that has used it. */
+  readonly timeZone?: string | undefined;
   readonly isMistake: boolean;
 }
 
@@ -35,6 +37,8 @@ export interface Trace {
   readonly isDropped: boolean;
   /** Returns a column's present name, or undefined if a statement that is not a mistake has dropped it. */
   readonly nameOf: (column: string) => string | undefined;
+  /** Returns the logged time zone of each statement that has altered a column. */
+  readonly zonesOf: (column: string) => (string | undefined)[];
   readonly added: readonly AddedColumn[];
 }
 
@@ -119,6 +123,11 @@ export function traceNames(table: TableName, since: string, ddl: readonly Logged
     table: newName ? tableOf(newName) : { schema: table.schema, name: table.name },
     isDropped: found.some(([, change]) => isDrop(change)),
     nameOf: (column) => followColumn(column, alters)?.name,
+    zonesOf: (column) =>
+      alters.flatMap((statement, at) => {
+        const name = followColumn(column, alters.slice(0, at))?.name;
+        return name !== undefined && followColumn(name, [statement])?.isAltered ? [statement.timeZone] : [];
+      }),
     added,
   };
 }

@@ -13,6 +13,7 @@ import { binlogStatement } from '../../mysql/binlog/write-row-events.ts';
 import { prepareTarget } from '../../mysql/copy/session-variables.ts';
 import { quoteText } from '../../mysql/sql/quote.ts';
 import type { UndoSession } from './session.ts';
+import { UTC } from './time-zone.ts';
 
 export const WORKSPACE = 'mysql_operator_undo';
 /**
@@ -45,6 +46,8 @@ export interface EncodedRow {
 export class Workspace {
   readonly db: UndoSession;
   readonly say: (progress: string) => void;
+  /** The default time zone of the primary. */
+  serverZone = UTC;
   readonly #folder: string;
   #tables = 0;
   #format = '';

@@ -58,3 +58,24 @@ test("a column's present default counts as its value only if no statement has al
   assert.deepEqual([filled, unknown], [[], ['role']]);
   assert.ok(sent.includes('ALTER TABLE added ADD COLUMN value INT NOT NULL DEFAULT 1'));
 });
+
+test('an undo is refused if a column of times has been altered in several time zones', async () => {
+  const shape = aShape('users', [aColumn('at', 'timestamp')]);
+  const ddl = ddlOf('ALTER TABLE users CHANGE at since DATETIME', 'ALTER TABLE users MODIFY since TIMESTAMP');
+  const trace = traceTable(
+    shape,
+    '0',
+    ddl.map((one, at) => ({ ...one, timeZone: `+0${at}:00` })),
+  );
+  const workspace = { db: aSession().db, serverZone: '+00:00' } as Workspace;
+  for (const type of ['timestamp', 'datetime'])
+    await assert.rejects(
+      new RowConverter(workspace, aShape('users', [aColumn('since', type)])).convert(
+        { storedIn: 'recorded', table: 'recorded_1', shape },
+        trace,
+        'before_users',
+        'TRUE',
+      ),
+      /the time zone in which its values were converted is unknown/,
+    );
+});

@@ -3,7 +3,7 @@
  * copies them into other tables on the Job's private server, and checks that no value has changed.
  */
 import { shownTable } from '../../mysql/sql/catalog.ts';
-import { quoteName } from '../../mysql/sql/quote.ts';
+import { quoteName, quoteText } from '../../mysql/sql/quote.ts';
 import { copyOf, isScalar, listOf, of } from '../base/column-sql.ts';
 import { CannotUndo, excludeAdvice } from '../base/session.ts';
 import { sql } from '../base/sql.ts';
@@ -14,10 +14,12 @@ import {
   type ShapedColumn,
   type TableShape,
 } from '../base/table-shape.ts';
+import { UTC } from '../base/time-zone.ts';
 import { isSameName, type Trace } from '../base/trace-table.ts';
 import { ID, type Workspace } from '../base/workspace.ts';
 import type { RowCopies } from '../record/recording.ts';
 import { type AddedValue, findAddedValue } from './added-columns.ts';
+import { isTimestamp, shifted, zoneOfConversion } from './convert-zones.ts';
 
 /**
  * A column of the present table (`now`), and the column from which it gets its values (`old`). `from` is the
@@ -27,6 +29,8 @@ export interface ColumnPair {
   readonly from: string;
   readonly old: ShapedColumn;
   readonly now: ShapedColumn;
+  /** The time zone of the conversion, if only one of the two is a TIMESTAMP. The default is UTC. */
+  readonly zone?: string;
 }
 
 /** Pairs the columns of a recorded table with the live ones that they have become. */
@@ -67,7 +71,9 @@ export class RowConverter {
   async convert(recorded: RowCopies, trace: Trace, into: string, range: string): Promise<AddedColumns> {
     const { db } = this.#workspace;
     const all = pairColumns(recorded.shape.columns, this.#shape, trace);
-    const pairs = all.filter(({ old, now }) => old.generated !== 'virtual' && !now.generated);
+    const pairs: ColumnPair[] = [];
+    for (const pair of all.filter(({ old, now }) => old.generated !== 'virtual' && !now.generated))
+      pairs.push({ ...pair, zone: await this.#zoneOf(pair, trace, recorded.shape) });
     const { replayed, ...added } = await this.#addedColumns(all, trace);
     await db.run(copyRows(recorded.table, [...pairs, ...replayed], into, range));
     const isLost = async (pair: ColumnPair): Promise<boolean> =>
@@ -81,6 +87,20 @@ export class RowConverter {
     for (const pair of [...pairs.filter(({ old, now }) => old.line !== now.line), ...generated])
       if (await isLost(pair)) throw this.#refusal(pair, recorded.shape);
     return added;
+  }
+
+  /** Returns the time zone in which a column was converted. Throws CannotUndo if that is unknown. */
+  async #zoneOf({ old, now }: ColumnPair, trace: Trace, recorded: TableShape): Promise<string> {
+    const { db, serverZone } = this.#workspace;
+    const zone = zoneOfConversion(old, now, trace.zonesOf(old.name), serverZone);
+    if (zone === UTC) return zone;
+    // CONVERT_TZ gives NULL for a zone that the private server does not know.
+    if (zone && (await db.number(`SELECT CONVERT_TZ(NOW(), '${UTC}', ${quoteText(zone)}) IS NOT NULL`)))
+      return zone;
+    throw new CannotUndo(
+      `the column ${quoteName(now.name)} of ${shownTable(this.#shape)} has been altered since, and the time zone in which its values were converted is unknown`,
+      excludeAdvice(recorded),
+    );
   }
 
   /**
@@ -100,7 +120,9 @@ export class RowConverter {
     const added = plainColumns(this.#shape).filter((column) => !pairs.some(({ now }) => now === column));
     for (const now of added) {
       const value = await this.#valueOf(now, trace);
-      if (value.is === 'replayed') found.replayed.push({ from: value.table, old: value.column, now });
+      // The trace has no time zone for the conversion of a column that was added.
+      if (value.is === 'replayed' && isTimestamp(value.column) !== isTimestamp(now)) found.unknown.push(now);
+      else if (value.is === 'replayed') found.replayed.push({ from: value.table, old: value.column, now });
       else if (value.is === 'default') found.filled.push(now);
       else if (value.is === 'unknown') found.unknown.push(now);
     }
@@ -138,9 +160,10 @@ export function copyRows(
   into: string,
   range: string,
 ): string {
-  const values = pairs.map(({ from, old, now }) =>
-    old.definition === now.definition ? copyOf(from, old) : of(from, old),
-  );
+  const values = pairs.map(({ from, old, now, zone = UTC }) => {
+    if (old.definition === now.definition) return copyOf(from, old);
+    return isTimestamp(old) ? shifted(of(from, old), UTC, zone) : shifted(of(from, old), zone, UTC);
+  });
   return sql`
     INSERT INTO ${into} (${ID}, ${listOf(
       '',
@@ -160,10 +183,11 @@ const tablesOf = (recorded: string, pairs: readonly ColumnPair[]): string =>
     ' JOIN ',
   );
 
-function isConvertedExactly({ from, old, now }: ColumnPair): string {
+function isConvertedExactly({ from, old, now, zone = UTC }: ColumnPair): string {
   const isSameType = old.definition === now.definition && old.charset === now.charset;
   const comparable = (alias: string, column: ShapedColumn): string => {
-    const value = isSameType ? copyOf(alias, column) : of(alias, column);
+    const stored = isSameType ? copyOf(alias, column) : of(alias, column);
+    const value = isTimestamp(column) ? shifted(stored, UTC, zone) : stored;
     if (isScalar(old) && isScalar(now)) return value;
     return `CAST(${!isSameType && (old.charset || now.charset) ? `CONVERT(${value} USING utf8mb4)` : value} AS BINARY)`;
   };

@@ -1,0 +1,45 @@
+/**
+ * Handles the time zone of an undo's sessions. They run in UTC, in which each TIMESTAMP has a text of its
+ * own. But MySQL evaluates virtual columns and functional indexes in the zone of the session that writes a
+ * row, so those need the server's zone.
+ */
+import type { Bytes } from '../../mysql/copy/raw-bytes-session.ts';
+import { QUOTED_NAME } from '../../mysql/sql/lexer.ts';
+import { quoteText } from '../../mysql/sql/quote.ts';
+import { keyLinesOf } from './constraint-text.ts';
+import type { UndoSession } from './session.ts';
+import type { ShapedColumn, TableShape } from './table-shape.ts';
+
+export const UTC = '+00:00';
+
+/** Returns the time zone with which a session of a client starts. */
+export const readServerZone = async (primary: UndoSession): Promise<string> =>
+  (await primary.run('SELECT @@global.time_zone'))[0]?.[0] ?? UTC;
+
+/** Runs `work` while the session is in this time zone. */
+export async function inZone<Value>(
+  db: UndoSession,
+  zone: string,
+  work: () => Promise<Value>,
+): Promise<Value> {
+  if (zone === UTC) return work();
+  await db.run(`SET time_zone = ${quoteText(zone)}`);
+  try {
+    return await work();
+  } finally {
+    await db.run(`SET time_zone = '${UTC}'`);
+  }
+}
+
+/** True if the table has a virtual column or an index on an expression. */
+export const hasVirtualValues = (shape: TableShape): boolean =>
+  shape.columns.some(({ generated }) => generated === 'virtual') ||
+  keyLinesOf(shape).some((line) =>
+    /^(UNIQUE )?KEY .*[(,]\(/s.test(line.replace(new RegExp(QUOTED_NAME, 'g'), '')),
+  );
+
+const TIMESTAMP_DEFAULT = new RegExp(`^(${QUOTED_NAME} timestamp[^']* DEFAULT '(?!0000)[\\d :.-]+)'`);
+
+/** Returns a column's line for a session in any zone: the default of a TIMESTAMP gets the offset of UTC. */
+export const lineForAnyZone = ({ line }: Pick<ShapedColumn, 'line'>): Bytes =>
+  line.replace(TIMESTAMP_DEFAULT, `$1${UTC}'`);
