@@ -173,7 +173,11 @@ export class Undo {
     await this.#aside.dropTriggers(primary);
     await this.#definitions.run(primary, 'triggers');
     await this.#aside.returnChildren(primary);
+    // The first call keeps clients from getting a used ID right after the rename. The second one covers the
+    // IDs that the new tables have given out in between.
+    await this.#aside.raiseCounters(primary);
     await this.#definitions.run(primary, 'rename');
+    await this.#aside.raiseCounters(primary);
     // The application could write to the tables that are kept aside until the rename above. Read the log
     // again, so that the result has the time of the last write to each.
     const isRead =

@@ -23,6 +23,7 @@ import type { Definitions } from './definitions.ts';
 import { asideName, findReplacements } from './find-replacements.ts';
 import { NewObjects, type Work } from './new-objects.ts';
 import { freeName, type NewTable, NewTables } from './new-tables.ts';
+import { raiseCounter } from './raise-counter.ts';
 
 /**
  * The limit on how often `#run` reads the definitions and runs the statements that follow from them. Changing
@@ -164,6 +165,29 @@ export class SetAside {
       }
       return statements;
     });
+  }
+
+  /**
+   * Gives the old tables the AUTO_INCREMENT counters of the new ones, where those are higher. It takes one
+   * round, because clients may keep raising the counters.
+   */
+  async raiseCounters(primary: Primary): Promise<void> {
+    if (this.#recording.tables.length === 0) return;
+    const last = this.#own.lastIn(await primary.executed(), 'aside');
+    const statements = await primary.run(async (db) => {
+      const found: string[] = [];
+      for (const { table, moves, replaces } of findReplacements(this.#recording, this.#log.ddl)) {
+        const location = replaces && this.#definitions.locationOf(replaces.shape);
+        const name = this.#definitions.isRenamed && moves ? this.#asideOf(table) : table;
+        const replacement = location && (await readShape(db, name));
+        const old = replacement && (await readShape(db, location));
+        const statement = old && raiseCounter(old, replacement);
+        if (statement) found.push(statement);
+      }
+      return found;
+    });
+    for (const [at, statement] of statements.entries())
+      await primary.once(this.#own.gtid('aside', last + at + 1), (db) => db.run(statement));
   }
 
   /** Renames the new views, routines and events. Call this right before the old ones are created. */
