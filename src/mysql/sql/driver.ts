@@ -30,7 +30,7 @@ export interface PacketSink {
 }
 
 export interface DriverStatement extends Pick<QueryOptions, 'sql' | 'rowsAsArray' | 'infileStreamFactory'> {
-  /** True to send each character of `sql` as one byte. No other statement may be in progress. */
+  /** True to send each character of `sql` as one byte. */
   readonly sendsBytes?: boolean;
   /** True to return each byte of a value as one character, instead of decoding UTF-8. */
   readonly returnsBytes?: boolean;
@@ -45,6 +45,10 @@ export interface DriverReply<Row> {
 }
 
 export type DriverCallback<Value> = (error: Error | null, value?: Value) => void;
+
+interface Command {
+  start(...args: unknown[]): unknown;
+}
 
 interface PrivateFields {
   readonly stream: Socket;
@@ -129,24 +133,25 @@ export class Driver {
     done: DriverCallback<DriverReply<Row>>,
   ): void {
     const { config, packetParser } = this.#fields;
-    const { charsetNumber } = config;
     const typeCast = (field: TypeCastField): string | null => {
       this.#countItem();
       return field.buffer()?.toString(returnsBytes ? 'latin1' : 'utf8') ?? null;
     };
     if (intercept) this.#fields.packetParser = intercept(packetParser);
-    // An idle connection encodes the statement synchronously, so the character set can be restored right
-    // after the call.
-    if (sendsBytes) config.charsetNumber = BINARY_CHARSET;
-    this.#connection.query({ ...query, typeCast }, (error, result, columns) => {
-      if (intercept) this.#fields.packetParser = packetParser;
-      if (error) return done(error);
-      // mysql2 nests the results only when there are several.
-      const isOne = !columns?.some((column) => column === undefined || Array.isArray(column));
-      const tables = ((isOne ? [result] : result) as unknown[]).filter(Array.isArray);
-      done(null, { tables, hasWarnings: 'warningStatus' in result && result.warningStatus > 0 });
-    });
-    config.charsetNumber = charsetNumber;
+    const send = (): unknown =>
+      this.#connection.query({ ...query, typeCast }, (error, result, columns) => {
+        if (intercept) this.#fields.packetParser = packetParser;
+        if (error) return done(error);
+        // mysql2 nests the results only when there are several.
+        const isOne = !columns?.some((column) => column === undefined || Array.isArray(column));
+        const tables = ((isOne ? [result] : result) as unknown[]).filter(Array.isArray);
+        done(null, { tables, hasWarnings: 'warningStatus' in result && result.warningStatus > 0 });
+      });
+    if (!sendsBytes) return void send();
+    // mysql2 encodes a statement when its command starts: at once on an idle connection, or else later.
+    const command = inBinary(config, send) as Command;
+    const { start } = command;
+    command.start = (...args) => inBinary(config, () => start.apply(command, args));
   }
 
   /** Sends COM_QUIT. Without it, the server counts and logs an aborted connection. */
@@ -163,6 +168,17 @@ export class Driver {
     if (!this.#isLoggedIn) return void socket.destroy();
     socket.end(() => socket.destroy());
     if (socket.writableLength > 0) socket.destroy();
+  }
+}
+
+/** Calls `encode` while the connection encodes each character as one byte. */
+function inBinary(config: PrivateFields['config'], encode: () => unknown): unknown {
+  const { charsetNumber } = config;
+  config.charsetNumber = BINARY_CHARSET;
+  try {
+    return encode();
+  } finally {
+    config.charsetNumber = charsetNumber;
   }
 }
 
