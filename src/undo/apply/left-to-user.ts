@@ -8,8 +8,9 @@ import { type Bytes, bytesOf, textOf } from '../../mysql/copy/raw-bytes-session.
 import { quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
 import { serverError } from '../../mysql/sql/classify-errors.ts';
 import { autoIncrementOf } from '../../mysql/sql/parse-show-create-table.ts';
-import { quoteName, shownName } from '../../mysql/sql/quote.ts';
+import { quoteName, quoteText, shownName } from '../../mysql/sql/quote.ts';
 import { keyLinesOf, keyNameIn, namesIn, selectViolations } from '../base/constraint-text.ts';
+import { readRoutineGrants } from '../base/routine-grants.ts';
 import type { UndoSession } from '../base/session.ts';
 import {
   columnsNamed,
@@ -21,6 +22,7 @@ import {
   type ShapedColumn,
   type TableShape,
 } from '../base/table-shape.ts';
+import { lineForAnyZone } from '../base/time-zone.ts';
 import { isSameName, type LoggedDdl, traceTable } from '../base/trace-table.ts';
 import type { Journal } from '../merge/changes.ts';
 import { rowCount } from '../merge/report-outcomes.ts';
@@ -56,10 +58,11 @@ export async function adviseUser(at: Circumstances): Promise<Advice> {
     const present = await presentShape(at, table);
     if (present && BigInt(autoIncrementOf(present.statement) ?? 1) < BigInt(counter))
       advice.statements.push(
-        `ALTER TABLE ${quoteTable(table)} AUTO_INCREMENT = ${counter}; -- unless it is higher by now`,
+        `${alter(present, [`AUTO_INCREMENT = ${counter}`])} -- unless it is higher by now`,
       );
   }
   if (at.isApplied) advice.notes.push(...(await notesOnOrphans(at)));
+  advice.notes.push(...(await notesOnGrants(at)));
   return advice;
 }
 
@@ -69,8 +72,19 @@ const presentShape = async (
 ): Promise<TableShape | undefined> =>
   isApplied ? readShape(primary, table) : tableNamed(journal.tables, table)?.shape;
 
-const alter = (table: TableName, clauses: readonly Bytes[]): string =>
-  `ALTER TABLE ${quoteTable(table)} ${textOf(clauses.join(', '))};`;
+/** An SQL mode that is strict, but accepts the zero dates and invalid dates that old tables have. */
+const DATES_MODE = 'STRICT_ALL_TABLES,ALLOW_INVALID_DATES,NO_AUTO_VALUE_ON_ZERO';
+
+/**
+ * Returns an ALTER TABLE for the user's session. For a table with dates it carries its SQL mode, because the
+ * default mode rejects a zero date in the default of any column, and in any row that is copied.
+ */
+function alter(table: TableShape, clauses: readonly Bytes[]): string {
+  const statement = `ALTER TABLE ${quoteTable(table)} ${textOf(clauses.join(', '))};`;
+  return table.columns.some(({ type }) => /^(date|datetime|timestamp)$/.test(type))
+    ? `SET @undo_mode = @@sql_mode, sql_mode = '${DATES_MODE}'; ${statement} SET sql_mode = @undo_mode;`
+    : statement;
+}
 
 async function adviseOnColumns(
   at: Circumstances,
@@ -87,7 +101,7 @@ async function adviseOnColumns(
     if (note) notes.push(`${shownTable(before)}.${shownName(old.name)} ${note}`);
   }
   clauses.push(...(await adviseOnKeys(at, alteration, present, notes)));
-  if (clauses.length > 0) statements.push(alter(before, clauses));
+  if (clauses.length > 0) statements.push(alter(present, clauses));
 }
 
 /**
@@ -108,7 +122,7 @@ async function adviseOnKeys(
     if (count === 0) allowed.push(...clauses);
     else
       notes.push(
-        `${shownName(namesIn(line)[0] ?? '')} of ${shownTable(before)} cannot be added again yet. Correct the ${rowCount(count)} of this query: ${query}; Then run: ${alter(before, clauses)}`,
+        `${shownName(namesIn(line)[0] ?? '')} of ${shownTable(before)} cannot be added again yet. Correct the ${rowCount(count)} of this query: ${query}; Then run: ${alter(present, clauses)}`,
       );
   }
   return allowed;
@@ -136,13 +150,13 @@ async function adviseOnColumn(
     now.definition !== old.definition
   )
     return { note: `was added again, and keeps its new definition. It was ${textOf(old.line)}.` };
-  const clause = `MODIFY COLUMN ${old.line}`;
+  const clause = `MODIFY COLUMN ${lineForAnyZone(old)}`;
   const needsValues = hasKeyword(old, 'NOT NULL') && !hasKeyword(old, 'AUTO_INCREMENT');
   const lacking = needsValues ? await countNulls(at, before, old) : 0;
   if (lacking === 0) return { clause };
   return {
-    ...(isComputed(old) && { clause: `MODIFY COLUMN ${lineWithout(old.line, 'NOT(?= NULL)')}` }),
-    note: `has no value in ${rowCount(lacking)}, inserted since it was dropped. Fill it, and then run: ${alter(before, [clause])}`,
+    ...(isComputed(old) && { clause: `MODIFY COLUMN ${lineWithout(lineForAnyZone(old), 'NOT(?= NULL)')}` }),
+    note: `has no value in ${rowCount(lacking)}, inserted since it was dropped. Fill it, and then run: ${alter(present, [clause])}`,
   };
 }
 
@@ -213,6 +227,24 @@ async function countNulls(
     0,
     ((await live) ?? 0) - (await nullsIn(db, table.live)) + (await nullsIn(db, table.merged)),
   );
+}
+
+/** Returns a note for each routine on which accounts that still exist have lost privileges. */
+async function notesOnGrants({ primary, recording }: Circumstances): Promise<string[]> {
+  const notes: string[] = [];
+  for (const [routine, grants] of recording.routineGrants) {
+    const present = new Set((await readRoutineGrants(primary, routine)).map(({ statement }) => statement));
+    const lost: string[] = [];
+    for (const { user, host, statement } of grants) {
+      const findAccount = `SELECT 1 FROM mysql.user WHERE User = ${quoteText(user)} AND Host = ${quoteText(host)}`;
+      if (!present.has(statement) && (await primary.number(findAccount))) lost.push(statement);
+    }
+    if (lost.length > 0)
+      notes.push(
+        `The privileges on the ${routine.kind.toLowerCase()} ${shownTable(routine)} are not granted again. Check that they are still wanted, and then run: ${lost.join(' ')}`,
+      );
+  }
+  return notes;
 }
 
 /**

@@ -8,6 +8,7 @@ import { listTables, quoteTable, shownTable, type TableName } from '../../mysql/
 import { autoIncrementOf } from '../../mysql/sql/parse-show-create-table.ts';
 import { quoteName, quoteText } from '../../mysql/sql/quote.ts';
 import { of } from '../base/column-sql.ts';
+import { readRoutineGrants } from '../base/routine-grants.ts';
 import { CannotUndo, excludeAdvice, type UndoSession } from '../base/session.ts';
 import {
   columnsNamed,
@@ -127,6 +128,8 @@ export async function recordObjects(recording: Recording, objects: readonly Stor
     );
     if (isChanged || object.kind === 'TRIGGER') continue;
     recording.objects.push(object);
+    const grants = await readRoutineGrants(db, object);
+    if (grants.length > 0) recording.routineGrants.set(object, grants);
     if (!recording.owners.has(object.schema))
       recording.owners.set(object.schema, await ownerOf(db, object.schema));
     if (object.kind === 'EVENT' && (await enabledEventsIn(db, object.schema)).includes(object.name))

@@ -10,6 +10,7 @@ import type { StoredObject } from '../../mysql/copy/read-stored-objects.ts';
 import { quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
 import { quoteText } from '../../mysql/sql/quote.ts';
 import { copiesOf, hasValues, indexOn, listOf, matches } from '../base/column-sql.ts';
+import type { RoutineGrant } from '../base/routine-grants.ts';
 import { sql } from '../base/sql.ts';
 import {
   assertMergeable,
@@ -117,6 +118,8 @@ export class Recording {
   readonly newObjects: ObjectName[] = [];
   /** The routines, views and events that the mistakes have dropped or altered, as they were before. */
   readonly objects: StoredObject[] = [];
+  /** The privileges on the routines in `objects`, for those that had any. */
+  readonly routineGrants = new Map<StoredObject, readonly RoutineGrant[]>();
   /** The events in `objects` that were enabled. */
   readonly enabledEvents = new Set<StoredObject>();
   /**

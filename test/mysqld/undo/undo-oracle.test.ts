@@ -143,7 +143,12 @@ class Oracle {
         'the undo from the log has another plan or other rows:',
         ...(fromLog as typeof restored).said,
       );
-    await followAdvice(result, history.live, (sql) => rowsOf(this.#db, sql)).catch((error) =>
+    const run = async (...statements: string[]) => {
+      let rows: string[][] = [];
+      for (const sql of statements) rows = await rowsOf(this.#db, sql);
+      return rows;
+    };
+    await followAdvice(result, history.live, run).catch((error) =>
       violations.push(`the advice has failed: ${error}`),
     );
     violations.push(...(await history.violations(conflicts, result)));

@@ -11,7 +11,7 @@ import { NeedsRestore, NeedsVolume } from '../../../src/undo/base/session.ts';
 import { executedOn } from '../support/content.ts';
 import { noMysqld, without } from '../support/installation.ts';
 import { ACCIDENT_CASES } from '../support/undo/accident-cases.ts';
-import { followAdvice, notesFor, statementsFor } from '../support/undo/advice.ts';
+import { followAdvice, notesFor, statementsFor, statementsIn } from '../support/undo/advice.ts';
 import { type Case, CASES as PLAIN_CASES } from '../support/undo/cases.ts';
 import { Scene } from '../support/undo/scene.ts';
 
@@ -94,7 +94,7 @@ describe('undo', { skip: noMysqld || without('undo', '8.0.23') }, () => {
       await followAdvice(
         result,
         database,
-        (statement) => scene.sql(...run(index, [statement])),
+        (...statements) => scene.sql(...run(index, statements)),
         one.corrections,
       );
       const keptAs = (_: string, name: string) =>
@@ -298,6 +298,81 @@ describe('undo', { skip: noMysqld || without('undo', '8.0.23') }, () => {
     await using job = await scene.undo([mistake]);
     await job.confirm();
     assert.deepEqual(await scene.sql('SELECT * FROM lost.t'), [[1]]);
+  });
+
+  test("an undo from the log computes indexed expressions in the server's time zone", async (context) => {
+    context.after(() => scene.sql('SET GLOBAL time_zone = DEFAULT'));
+    await scene.sql("SET GLOBAL time_zone = 'Europe/Berlin'");
+    await scene.sql(
+      ...['CREATE DATABASE berlin', 'USE berlin'],
+      'CREATE TABLE f (id INT PRIMARY KEY, ts TIMESTAMP, KEY k ((DATE(ts))))',
+      'CREATE TABLE v (id INT PRIMARY KEY, ts TIMESTAMP, day DATE AS (DATE(ts)) NOT NULL, t TEXT AS (ts), KEY k (day), KEY (t(20)))',
+      // The last two rows have the same local time, because the clocks go back between them.
+      ...['f', 'v'].map(
+        (name) =>
+          `INSERT INTO ${name} (id, ts) VALUES (1, '2025-10-26 00:30:00'), (2, '2025-10-26 00:30:00+00:00'), (3, '2025-10-26 01:30:00+00:00')`,
+      ),
+    );
+    const found = async () => [
+      `${await scene.sql("SELECT UNIX_TIMESTAMP(ts) FROM berlin.f FORCE INDEX (k) WHERE DATE(ts) = '2025-10-26' ORDER BY id")}`,
+      `${await scene.sql("SELECT UNIX_TIMESTAMP(ts) FROM berlin.v FORCE INDEX (k) WHERE day = '2025-10-26' ORDER BY id")}`,
+    ];
+    for (const statements of [
+      ['DELETE FROM f', 'DELETE FROM v'],
+      ["UPDATE f SET ts = '2020-01-01 00:30:00'", "UPDATE v SET ts = '2020-01-01 00:30:00'"],
+    ]) {
+      await (await scene.planFromLog([await scene.mistake('USE berlin', ...statements)])).confirm();
+      assert.deepEqual(await found(), Array(2).fill('1761431400,1761438600,1761442200'));
+      assert.match(`${await scene.sql('CHECK TABLE berlin.v')}`, /^berlin.v,check,status,OK$/);
+    }
+  });
+
+  test('undo converts times in the time zone of a later ALTER TABLE, and adds a column in that of the server', async (context) => {
+    context.after(() => scene.sql('SET GLOBAL time_zone = DEFAULT'));
+    await scene.sql("SET GLOBAL time_zone = '+08:00'");
+    const types = { a: 'TIMESTAMP', b: 'DATETIME', emptied: 'TIMESTAMP' };
+    await scene.sql(
+      ...['CREATE DATABASE east', 'USE east'],
+      ...Object.entries(types).flatMap(([name, type]) => [
+        `CREATE TABLE ${name} (id INT PRIMARY KEY, at ${type})`,
+        `INSERT INTO ${name} VALUES (1, '2026-01-02 12:00:00'), (2, '2026-01-02 12:00:00')`,
+      ]),
+      "CREATE TABLE f (id INT PRIMARY KEY, ts TIMESTAMP, since TIMESTAMP NOT NULL DEFAULT '2026-01-02 12:00:00', KEY k ((DATE(ts))))",
+      "INSERT INTO f (id, ts) VALUES (1, '2026-01-02 03:00:00')",
+    );
+    const mistakes = await scene.mistake(
+      ...['USE east', 'DELETE FROM a WHERE id = 1', 'DELETE FROM b WHERE id = 1', 'DELETE FROM emptied'],
+      'ALTER TABLE f DROP since',
+    );
+    await scene.sql(
+      ...['USE east', 'ALTER TABLE a MODIFY at DATETIME', 'ALTER TABLE emptied MODIFY at DATETIME'],
+      ...["SET time_zone = '+02:00'", 'ALTER TABLE b MODIFY at TIMESTAMP'],
+    );
+    await using job = await scene.undo([mistakes]);
+    await scene.sql(...(await job.confirm()).statements.flatMap(statementsIn));
+    const hoursIn = async (table: string) => `${await scene.sql(`SELECT HOUR(at) FROM east.${table}`)}`;
+    assert.deepEqual(await Promise.all(Object.keys(types).map(hoursIn)), ['12,12', '18,18', '12,12']);
+    assert.deepEqual(
+      await scene.sql(
+        "INSERT INTO east.f (id, ts) VALUES (2, '2026-01-02 03:00:00')",
+        "SELECT HOUR(since) FROM east.f FORCE INDEX (k) WHERE DATE(ts) = '2026-01-02'",
+      ),
+      [[12], [12]],
+    );
+  });
+
+  test('an undo from the log keeps the text in the definitions of several tables', async () => {
+    const names = ['a', 'b', 'c'];
+    await scene.sql(
+      ...['CREATE DATABASE texts', 'USE texts'],
+      ...names.flatMap((name) => [
+        `CREATE TABLE ${name} (id INT PRIMARY KEY, s VARCHAR(2) DEFAULT '未知')`,
+        `INSERT INTO ${name} (id) VALUES (1)`,
+      ]),
+    );
+    const mistakes = await scene.mistake(...names.map((name) => `DELETE FROM texts.${name}`));
+    await (await scene.planFromLog([mistakes])).confirm();
+    assert.deepEqual(await scene.sql('SELECT * FROM texts.c'), [[1, '未知']]);
   });
 
   test('undo refuses a row whose old values the table can no longer hold', async () => {

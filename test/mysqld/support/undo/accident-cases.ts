@@ -270,6 +270,51 @@ export const ACCIDENT_CASES: readonly Case[] = [
     ],
   },
   {
+    title: 'keeps the higher counter of a table and its replacement, unless the old column cannot hold it',
+    given: [
+      ...['a', 'b', 'small'].map((name) => `CREATE TABLE ${name} (id SMALLINT AUTO_INCREMENT PRIMARY KEY)`),
+      'INSERT INTO a VALUES (901)',
+    ],
+    history: [
+      { dump: ['a', 'b', 'small'], meanwhile: ['INSERT INTO b VALUES (50)', 'DELETE FROM b'] },
+      good(
+        ...['INSERT INTO a VALUES ()', 'INSERT INTO b VALUES ()'],
+        ...['ALTER TABLE small MODIFY id INT AUTO_INCREMENT', 'INSERT INTO small VALUES (40000)'],
+      ),
+    ],
+    kept: ['table a written', 'table b written', 'table small written'],
+    checks: [
+      ['INSERT INTO a VALUES (); SELECT id FROM a ORDER BY id', '901 | 903'],
+      ['INSERT INTO b VALUES (); SELECT id FROM b', '51'],
+      ['INSERT INTO small VALUES (); SELECT id FROM small', '1'],
+    ],
+  },
+  {
+    title: 'prints statements that work on tables with zero dates',
+    given: [
+      "SET sql_mode = ''",
+      "CREATE TABLE t (id INT PRIMARY KEY, posted DATETIME NOT NULL DEFAULT '0000-00-00 00:00:00')",
+      "CREATE TABLE u (id INT AUTO_INCREMENT PRIMARY KEY, day DATE NOT NULL DEFAULT '0000-00-00') AUTO_INCREMENT = 9",
+      'INSERT INTO t (id) VALUES (1)',
+    ],
+    history: [mistake("SET sql_mode = ''", 'ALTER TABLE t DROP posted', 'TRUNCATE u')],
+    statements: 2,
+    checks: [
+      ['SHOW CREATE TABLE t', /`posted` datetime NOT NULL DEFAULT '0000-00-00 00:00:00'/],
+      ['SHOW CREATE TABLE u', /AUTO_INCREMENT=9/],
+    ],
+  },
+  {
+    title: 'names the privileges that a routine has lost to a dump, except those of a dropped account',
+    given: [
+      ...['CREATE PROCEDURE pay () DO 1', 'CREATE PROCEDURE other () DO 1', 'CREATE USER cashier, former'],
+      'GRANT EXECUTE ON PROCEDURE pay TO cashier, former WITH GRANT OPTION',
+    ],
+    history: [{ dump: [] }, good('DROP USER former')],
+    notes: [/The privileges on the procedure \w+.pay are not granted again/],
+    checks: [['SELECT User, Proc_priv FROM mysql.procs_priv WHERE Db = DATABASE()', 'cashier,Execute,Grant']],
+  },
+  {
     title: "reverts yesterday's dump of a whole database, with its triggers, views, routines and events",
     given: [
       ...family(),

@@ -8,6 +8,10 @@ export const statementsFor = ({ statements }: UndoResult, database: string): str
 export const notesFor = ({ notes }: UndoResult, database: string): string[] =>
   notes.filter((note) => note.includes(`${database}.`));
 
+/** Splits a line that the undo has printed into its statements, which need one session. */
+export const statementsIn = (line: string): string[] =>
+  line.split(/(?<=;) (?=ALTER TABLE|SET sql_mode|GRANT)/);
+
 /**
  * Runs the statements, and then follows each note that names one. A column without a value gets 0. The rows
  * that keep a constraint from being added are left to `correct`.
@@ -15,10 +19,10 @@ export const notesFor = ({ notes }: UndoResult, database: string): string[] =>
 export async function followAdvice(
   result: UndoResult,
   database: string,
-  run: (statement: string) => Promise<unknown[]>,
+  run: (...statements: string[]) => Promise<unknown[]>,
   correct: readonly string[] = [],
 ): Promise<void> {
-  for (const statement of statementsFor(result, database)) await run(statement);
+  for (const statement of statementsFor(result, database)) await run(...statementsIn(statement));
   const notes = notesFor(result, database);
   for (const note of notes) {
     const [, count, query] = /(\d+) rows? of .*(?:this query|lists them): (SELECT [^;]*);/.exec(note) ?? [];
@@ -32,6 +36,6 @@ export async function followAdvice(
       await run(`UPDATE ${table} SET ${column} = 0 WHERE ${column} IS NULL`);
     }
     const [, statement] = /[Tt]hen run: (.*)$/.exec(note) ?? [];
-    if (statement) await run(statement);
+    if (statement) await run(...statementsIn(statement));
   }
 }
