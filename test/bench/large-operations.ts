@@ -37,13 +37,13 @@ export async function costsOfOperations(at: E2eTest, megabytes: number, tell: Te
   await at.until('m', 'Healthy', 600);
   await withData(at, megabytes, tell);
   await patch(at, { size: 3 });
-  await follow(at, tell, async () => true);
+  await follow(at, tell);
   const costs = await underWrites(at, 'steady', async () => {
     const rollout = await costOf(at.namespace, () => rollOut(at, tell));
     const [, { pod }] = await membersOf(at);
     const lostVolume = await costOf(at.namespace, async () => {
       await loseVolume(at, pod);
-      await follow(at, tell, async () => true);
+      await follow(at, tell);
     });
     return { rollout, lostVolume, backup: await costOf(at.namespace, () => backUp(at, store)) };
   });

@@ -43,7 +43,7 @@ export async function catchUp(at: E2eTest, storage: object, { tell }: AilingOpti
       await start('commit', MISSED_COMMITS).ended;
     }
     const began = Date.now();
-    await Promise.all([crawl(node, THROTTLE.seconds, THROTTLE.iops), follow(at, tell, async () => true)]);
+    await Promise.all([crawl(node, THROTTLE.seconds, THROTTLE.iops), follow(at, tell)]);
     return {
       before,
       seconds: (Date.now() - began) / 1_000,
@@ -69,7 +69,7 @@ export async function longClone(at: E2eTest, { minutes, tell }: AilingOptions): 
   // The limit comes only now, because it would also slow the clones of the new group.
   const config = { 'loose-clone_max_data_bandwidth': `${CLONE_MIB_PER_SECOND}` };
   await patch(at, { config });
-  await follow(at, tell, async () => true);
+  await follow(at, tell);
   const [, { pod }] = await membersOf(at);
   const clones = new Set<string>();
   using log = start('log', LOG_MEGABYTES_PER_SECOND);

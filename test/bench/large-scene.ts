@@ -81,7 +81,7 @@ export async function assertSameTables(at: E2eTest, size: number, ...tables: str
 export async function follow(
   at: E2eTest,
   tell: Tell,
-  isDone: (mysql: Mysql) => Promise<boolean>,
+  isDone: (mysql: Mysql) => Promise<boolean> = async () => true,
   name = 'm',
 ): Promise<void> {
   const began = Date.now();

@@ -7,7 +7,6 @@
 import { type Bytes, bytesOf, textOf } from '../../mysql/copy/raw-bytes-session.ts';
 import { quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
 import { serverError } from '../../mysql/sql/classify-errors.ts';
-import { autoIncrementOf } from '../../mysql/sql/parse-show-create-table.ts';
 import { quoteName, quoteText, shownName } from '../../mysql/sql/quote.ts';
 import { keyLinesOf, keyNameIn, namesIn, selectViolations } from '../base/constraint-text.ts';
 import { readRoutineGrants } from '../base/routine-grants.ts';
@@ -28,6 +27,7 @@ import type { Journal } from '../merge/changes.ts';
 import { rowCount } from '../merge/report-outcomes.ts';
 import { tableNamed } from '../merge/working-tables.ts';
 import type { Recording } from '../record/recording.ts';
+import { counterOf } from './raise-counter.ts';
 
 export interface Advice {
   readonly statements: string[];
@@ -56,7 +56,7 @@ export async function adviseUser(at: Circumstances): Promise<Advice> {
   for (const { table: old, time, counter } of at.recording.counters) {
     const { table } = traceTable(old, time, at.ddl);
     const present = await presentShape(at, table);
-    if (present && BigInt(autoIncrementOf(present.statement) ?? 1) < BigInt(counter))
+    if (present && counterOf(present) < BigInt(counter))
       advice.statements.push(
         `${alter(present, [`AUTO_INCREMENT = ${counter}`])} -- unless it is higher by now`,
       );

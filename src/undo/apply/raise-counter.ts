@@ -5,7 +5,8 @@ import { hasKeyword, type TableShape } from '../base/table-shape.ts';
 
 const BITS: Readonly<Record<string, bigint>> = { tinyint: 8n, smallint: 16n, mediumint: 24n, int: 32n };
 
-const counterOf = ({ statement }: TableShape): bigint => BigInt(autoIncrementOf(statement) ?? 1);
+/** Returns the table's next AUTO_INCREMENT value. */
+export const counterOf = ({ statement }: TableShape): bigint => BigInt(autoIncrementOf(statement) ?? 1);
 
 /**
  * Returns the statement that gives `old` the AUTO_INCREMENT counter of its replacement, if that is higher.
