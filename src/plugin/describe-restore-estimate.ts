@@ -1,4 +1,4 @@
-/** Words the estimated time of a restore for `status`, `backups` and `check`. */
+/** Formats the estimated duration of a restore for `kubectl mysql status`, `backups` and `check`. */
 import type { RestoreEstimate } from '../backup/status/reported-restore-estimate.ts';
 
 function roughly(seconds: number): string {

@@ -37,7 +37,10 @@ export interface BackupJobSettings {
   readonly skipGtids: GtidSet;
   /** True if the replay may continue past a change whose rows are not in the binary log. */
   readonly allowMissingRows: boolean;
-  /** Identifies the Mysql and the spec of a restore whose replay a later pod may resume. */
+  /**
+   * The Mysql's uid and a digest of its restore settings. A new pod resumes an interrupted binary log replay
+   * only if the earlier pod had the same value.
+   */
   readonly restoreId: string | undefined;
   /** True in a verification, which restores a backup only to test it. */
   readonly verify: boolean;

@@ -33,7 +33,7 @@ const idOf = async ({ settings: { volume, restoreId } }: Job): Promise<string> =
 const writeRequest = ({ settings }: Job, request: Request): Promise<void> =>
   writeFile(join(settings.volume, SHARED.request), JSON.stringify(request));
 
-/** Resolves with undefined if there is no record, or if a crash has truncated it. */
+/** Reads the record of a complete download. Resolves with undefined if it is missing or truncated. */
 async function readRequest({ settings }: Job): Promise<Request | undefined> {
   try {
     const found: unknown = JSON.parse(await readShared(settings.volume, SHARED.request));

@@ -8,7 +8,10 @@ import type { JobKind } from './job-step-types.ts';
 const DAY_SECONDS = 24 * 3_600;
 /** The bytes of its volume for which a backup gets a day. It copies them twice, at 25 MB/s or more. */
 const BACKUP_BYTES_PER_DAY = 2 ** 40;
-/** The same for a Job that replays. A volume may be 40% log, of small transactions that take 0.3 ms each. */
+/**
+ * The bytes of its volume for which a verification or an undo gets a day. Up to 40% of them may be binary
+ * log, with small transactions that take 0.3 ms each to replay.
+ */
 const REPLAY_BYTES_PER_DAY = 250 * 2 ** 30;
 
 /**

@@ -10,7 +10,10 @@ import type { SuccessfulReport } from '../../mysql/members-interface.ts';
 import type { Facts } from './facts.ts';
 import type { MemberView } from './member-view.ts';
 
-/** Returns the transactions that a member has applied, or that its catch-up is about to apply. */
+/**
+ * Returns the GTIDs that a member needs from no donor: those that it has executed, and those in the relay log
+ * of its catch-up channel, if that channel's applier is running.
+ */
 export const availableTo = ({ executed, catchUp }: SuccessfulReport): GtidSet =>
   union(parseGtidSet(executed), parseGtidSet(catchUp?.isApplying ? catchUp.received : ''));
 

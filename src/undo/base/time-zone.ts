@@ -40,6 +40,9 @@ export const hasVirtualValues = (shape: TableShape): boolean =>
 
 const TIMESTAMP_DEFAULT = new RegExp(`^(${QUOTED_NAME} timestamp[^']* DEFAULT '(?!0000)[\\d :.-]+)'`);
 
-/** Returns a column's line for a session in any zone: the default of a TIMESTAMP gets the offset of UTC. */
+/**
+ * Returns a column's definition from SHOW CREATE TABLE, with +00:00 added to the default of a TIMESTAMP. That
+ * default was printed in UTC, and must mean the same time in a session with another time zone.
+ */
 export const lineForAnyZone = ({ line }: Pick<ShapedColumn, 'line'>): Bytes =>
   line.replace(TIMESTAMP_DEFAULT, `$1${UTC}'`);

@@ -46,7 +46,10 @@ export class StandingComparison {
   #tables = new DueTables();
   /** The secondaries that `#tables` is about, each as its uuid and the time of its last clone. */
   #secondaries: ReadonlySet<string> = new Set();
-  /** The progress at the moment when a secondary last left. What is read in its absence does not cover it. */
+  /**
+   * A copy of the comparison's progress from the moment when a secondary last left the group. The comparison
+   * resumes from it when that secondary returns, because the later ranges were not compared on that member.
+   */
   #beforeAbsence: { readonly secondaries: ReadonlySet<string>; readonly tables: DueTables } | undefined;
   #accepted: ReadonlySet<string> = new Set();
   #share: TimeShare;

@@ -15,7 +15,7 @@ export interface CatchUpFacts {
   readonly missing: number;
   /** The progress of the member's catch-up outside the group, if one runs. */
   readonly catchUp: CatchUp | undefined;
-  /** The same for the status, which also keeps an interrupted catch-up, and with it the binary logs. */
+  /** The catch-up to report in the status. An interrupted one stays, so that donors keep their logs. */
   readonly catchUpStatus: CatchUp | undefined;
   /** True from the start of a clone into the member until it is ONLINE. */
   readonly isCloned: boolean;
@@ -74,11 +74,11 @@ const secondsFor = (transactions: number, perMinute: number): number =>
 export const secondsLeftOf = ({ missing, appliedPerMinute = 0, writtenPerMinute = 0 }: CatchUp): number =>
   secondsFor(missing, appliedPerMinute - writtenPerMinute);
 
-/** Returns the same at the average rates since the start of the catch-up. */
+/** Returns the seconds that the rest of the catch-up takes at the average rates since its start. */
 export const secondsLeftOnAverage = (catchUp: CatchUp): number =>
   secondsFor(catchUp.missing, (60 * (catchUp.missingAtStart - catchUp.missing)) / secondsSpentOn(catchUp));
 
-/** Returns the seconds that the missing transactions would take if the primary wrote no more. */
+/** Returns the seconds that the member needs to apply its present backlog, without any new writes. */
 export const replaySecondsOf = ({ missing, appliedPerMinute = 0 }: CatchUp): number =>
   secondsFor(missing, appliedPerMinute);
 
