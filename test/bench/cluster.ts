@@ -94,8 +94,8 @@ into the namespace ${NAMESPACE} and leaves it there.
   --only ailing       only the writes during each of these, --rounds times (3); needs four nodes, CLUSTER_POWER and CLUSTER_AIL
   --only overload     only whether the operator kills or moves anything in --minutes of overload, with pauses of all volumes; needs the same
   --only catch-up     only how a secondary with 1 GB returns after 102,400 commits, and the writes meanwhile; needs the same
-  --only long-clone   only whether a clone of --minutes completes beside 4 MB of binary log a second; needs four nodes
-  --only warm-rollout only the reads during a rolling update on slow volumes; needs four nodes and CLUSTER_AIL
+  --only long-clone   only whether a clone of --minutes completes beside 4 MB of binary log a second; needs four nodes and CLUSTER_POWER
+  --only warm-rollout only the reads during a rolling update on slow volumes; needs four nodes, CLUSTER_POWER and CLUSTER_AIL
   --only tenfold      only the time and memory of a rolling update, a lost volume, a backup and a restore, with --gb and a tenth of it;
                       needs --s3-image, CLUSTER_NODE, and free disk for six times --gb
   --config NAME=VALUE an entry of spec.config for pairs, failover and endurance; may be repeated
