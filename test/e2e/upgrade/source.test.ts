@@ -1,9 +1,12 @@
 /**
- * Tests a running MysqlSource, and a Mysql with cascading foreign keys, across an operator upgrade. From
- * MySQL 9.6, the earlier release has left such keys to the SQL layer, where the members can diverge.
+ * Tests a running MysqlSource, the standing comparison and cascading foreign keys across an operator upgrade.
+ * From MySQL 9.6, releases before 0.3.0 have left such keys to the SQL layer, where the members can diverge.
  */
 import assert from 'node:assert/strict';
 import { conditionOf } from '../../../src/api/mysql.ts';
+import { RELEASED } from '../../support/release.ts';
+import { noFalseDifference } from '../../workload/oracles.ts';
+import { foundEqual } from '../support/comparison.ts';
 import { type E2eTest, e2eTest } from '../support/e2e.ts';
 import { functionOf, KNATIVE_SERVICE } from '../support/guide-function.ts';
 import { pollCluster } from '../support/kubectl.ts';
@@ -85,6 +88,9 @@ class Orders {
   }
 }
 
+const awaitComparison = (at: E2eTest, sinceMs: number) =>
+  pollCluster('the standing comparison finds all tables equal', 300, foundEqual(at, 'shop', 2, sinceMs));
+
 /** Makes the edit that the Ready condition recommends, and waits until every member runs with it. */
 async function followAdviceOnKeys(at: E2eTest): Promise<void> {
   const { status } = await pollCluster('the status lists the cascading table', 180, async () => {
@@ -105,7 +111,7 @@ async function followAdviceOnKeys(at: E2eTest): Promise<void> {
 }
 
 e2eTest(
-  'across an operator upgrade, a source sends every row that is written, and cascading keys leave all members with the same rows',
+  'across an operator upgrade, a source sends every row that is written, the standing comparison goes on, and cascading keys leave all members with the same rows',
   async (at) => {
     await installReleased();
     await at.apply(realMysql('shop', PREPARED));
@@ -119,6 +125,8 @@ e2eTest(
     await at.kubectl('wait', '--for=condition=Ready', 'mysqlsource/orders', '--timeout=240s');
     await orders.add();
     await orders.assertOneReceiptEach();
+    // Releases before 0.3.0 have no standing comparison.
+    if (suite().from === RELEASED) await awaitComparison(at, 0);
     const pods = await members(at);
     const sourcePods = () => at.list('pod', 'mysql.example.com/source');
     const [earlier] = await sourcePods();
@@ -138,10 +146,13 @@ e2eTest(
     await Promise.all([write(), upgrade().finally(() => (isUpgraded = true))]);
     await statusFields(at);
     await allSettled(at, ['shop'], { 'orders.mysqlsource': 'Streaming' });
+    const upgradedAt = Date.now();
     await orders.sql('DELETE FROM app.orders WHERE id = 1');
     await orders.add();
     await orders.assertOneReceiptEach();
     await orders.assertNoMemberHasItem(1);
+    await awaitComparison(at, upgradedAt);
+    assert.deepEqual(noFalseDifference((await at.get('mysql', 'shop')).status), []);
     assert.deepEqual(await members(at), pods);
 
     if (/^9\./.test(await orders.sql('SELECT VERSION()'))) await followAdviceOnKeys(at);
