@@ -46,18 +46,20 @@ async function main(args: readonly string[]): Promise<number> {
   const { values, positionals } = parse(end < 0 ? args : args.slice(0, end));
   const [name, ...operands] = positionals;
   const rest = end < 0 ? [] : args.slice(end + 1);
-  if (name === 'help') return printResult(helpOn(operands[0]));
-  if (values.help) return printResult(helpOn(name));
   // esbuild replaces PLUGIN_VERSION with the version at build time.
-  if (values.version || name === 'version') return printResult(process.env.PLUGIN_VERSION ?? 'not packed');
+  if (values.version || (name === 'version' && !values.help))
+    return printResult(process.env.PLUGIN_VERSION ?? 'not packed');
+  if (name === 'help') return printResult(helpOn(operands[0]));
+  if (values.help) return printResult(helpOn(Object.keys(SUBCOMMANDS).find((known) => known === name)));
   if (name === undefined) {
     console.log(generalHelp());
     return 2;
   }
   const verb = verbCalled(name);
   checkFlags(name, values);
-  // A flag such as --as must not be dropped because it stands after `--`.
-  if (!verb.usage.includes('[-- ')) refuseExtraArguments(rest);
+  // A flag such as --as must not be dropped because it stands after `--`. Other words are left to the verb,
+  // because scripts may pass them to one that ignores them.
+  if (!verb.usage.includes('[-- ')) refuseExtraArguments(rest.filter((word) => word.startsWith('-')));
   return verb.run({
     kubectl: kubectlFor(values),
     args: operands,

@@ -30,6 +30,11 @@ test('help and version print the same as --help and --version', async () => {
   assert.equal(await printed('version'), await printed('--version'));
 });
 
+test('as in 0.3.0, --help works beside a word that is no verb, and --version comes before it', async () => {
+  for (const word of ['db', 'version']) assert.equal(await printed(word, '--help'), await printed('--help'));
+  assert.equal(await printed('status', '--version', '--help'), await printed('--version'));
+});
+
 test('the plugin knows each flag that `kubectl options` lists', { skip: requiresKubectl() }, () => {
   const flags = execFileSync('kubectl', ['options'], { encoding: 'utf8' }).match(
     /(?<=^ {4}(-\w, )?--)[\w-]+/gm,
@@ -110,6 +115,13 @@ describe('the plugin on a real API server', { skip: requiresKubectl() || require
     const { said } = await exits(0, plugin('status'));
     const more = ['-v=9', '--vmodule=a=1', '--profile', 'cpu', '--disable-compression=false', '-n=default'];
     assert.equal((await exits(0, plugin('status', ...more, '--request-timeout=0'))).said, said);
+  });
+
+  test('as in 0.3.0, a verb ignores a word after `--`, but it drops no flag behind that word', async () => {
+    for (const verb of ['status', 'backups']) await exits(0, plugin(verb, 'db', '--', 'nightly'));
+    await exits(0, plugin('primary', 'db', 'db-0', '--', 'nightly'), /db-0 is the primary/);
+    await exits(1, plugin('backup', 'db', '--', 'nightly'), /db has no spec.backup/);
+    await exits(1, plugin('backup', 'db', '--', 'nightly', '-n', 'web'), /-n is one argument too many/);
   });
 
   test('--request-timeout limits a request, and a wrong or misplaced flag is refused', async () => {
