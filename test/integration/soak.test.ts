@@ -8,7 +8,7 @@ import { EmbeddedCluster } from '../../src/dev/fakes/embedded-cluster.ts';
 import { Auditor } from '../simulation/soak/auditor.ts';
 import { slopeOf } from '../simulation/soak/slope.ts';
 import { type SoakOptions, soak } from '../simulation/soak/soak.ts';
-import { applyMysql } from '../support/user-actions.ts';
+import { applyMysql, deleteObject } from '../support/user-actions.ts';
 
 const options: SoakOptions = {
   minutes: 0.1,
@@ -65,6 +65,21 @@ test("the soak test's invariant checker reports an unrequested deletion of a vol
   assert.deepEqual(auditor.violations, []);
   api.delete(claims, 'default', 'data-m-0', {});
   assert.deepEqual(auditor.violations, ['default: the volume claim data-m-0 was deleted']);
+});
+
+test('a Mysql has not converged while one of its pods terminates, although all members are still ONLINE', {
+  timeout: 180_000,
+}, async () => {
+  const ref = { namespace: 'soak-0', name: 'm-0' };
+  const found: string[] = [];
+  const onMade: SoakOptions['onMade'] = (_, cluster) => {
+    const auditor = new Auditor(cluster);
+    found.push(auditor.unrest(ref));
+    deleteObject(cluster, 'v1', 'Pod', { ...ref, name: 'm-0-1' });
+    found.push(auditor.unrest(ref));
+  };
+  const { missed } = await soak({ ...options, minutes: 0, mysqls: 1, onMade });
+  assert.deepEqual({ found, missed }, { found: ['', 'm-0-1 is terminating'], missed: [] });
 });
 
 test('slopeOf returns the slope of a line through the points, and NaN for a single point', () => {

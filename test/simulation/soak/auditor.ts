@@ -50,6 +50,9 @@ export class Auditor {
     if (servers.length !== size || online.length !== size)
       return `${online.length} of ${servers.length} servers are ONLINE, ${size} are wanted`;
     const pods = servers.map(({ pod }) => api.find(api.kindOf('v1', 'Pod'), ref.namespace, pod));
+    // A terminating member is still ONLINE. The next fault would meet a group that is about to lose it.
+    const terminating = pods.find((pod) => at(pod, 'metadata', 'deletionTimestamp'));
+    if (terminating) return `${textAt(terminating, 'metadata', 'name')} is terminating`;
     const images = pods.map((pod) => at(pod, 'spec', 'containers')).map(imageOf);
     const image = textAt(mysql, 'spec', 'image');
     if (images.some((one) => one !== image)) return `its pods have ${images.join(', ')}, not ${image}`;
