@@ -6,6 +6,7 @@ import { formatGtidSet, isEmpty, isGtidSet, isSingleGtid, parseGtidSet } from '.
 import { CommandError } from './client/kubectl.ts';
 import { JOB_WAIT_SECONDS, stateMessageOf, waitFor } from './client/poll-until-done.ts';
 import { readSource } from './client/read-source.ts';
+import { copyPodTemplate } from './copy-pod-template.ts';
 import { copyResources } from './copy-resources.ts';
 import { type Invocation, printResult, refuseExtraArguments } from './invocation.ts';
 import { waitForArchive, waitForTransaction } from './wait-for-archive.ts';
@@ -64,7 +65,8 @@ function manifestOfCopy(source: Mysql, copy: string, target: Target, hasEventsOf
   if (!spec.backup)
     throw new CommandError(`${name} has no spec.backup, so the location of its backups is unknown`);
   const { store, encryptionSecret } = spec.backup;
-  const { image, components, podTemplate, networkPolicy } = spec;
+  const { image, components, networkPolicy } = spec;
+  const podTemplate = copyPodTemplate(spec.podTemplate, name, copy);
   const config = hasEventsOff ? withEventsOff(spec.config) : spec.config;
   const resources = copyResources(spec.resources);
   const jobPodTemplate = spec.jobPodTemplate && {

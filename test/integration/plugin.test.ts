@@ -344,6 +344,22 @@ describe('kubectl mysql', { skip: withoutKubectl }, () => {
     assert.deepEqual(stage.live('Mysql', 'copy').spec.networkPolicy, networkPolicy);
   });
 
+  test('kubectl mysql restore gives the copy a spread constraint that selects its own members', async () => {
+    const spreading = (name: string) => ({
+      topologySpreadConstraints: [{ maxSkew: 1, labelSelector: { matchLabels: selectorLabels(name) } }],
+    });
+    const backup = { store: { bucket: 'backups', credentialsSecret: 's3' } };
+    const spec = { size: 3, image: 'mysql:8.4', backup, podTemplate: spreading('zoned') };
+    applyMysql(stage.cluster, { ...REF, name: 'zoned' }, spec);
+    const isWaiting = asked(/mysqls\/zoned-copy$/);
+    const restored = mysql('restore', 'zoned', 'zoned-copy');
+    await Promise.race([isWaiting, restored]);
+    const { podTemplate } = stage.live('Mysql', 'zoned-copy').spec;
+    await type('kubectl', 'delete', 'mysql', 'zoned', 'zoned-copy');
+    await restored;
+    assert.deepEqual(podTemplate, spreading('zoned-copy'));
+  });
+
   test('when a leftover volume claim has the name that a restored Mysql needs, kubectl mysql restore fails and prints working commands to delete the claim and that Mysql', async () => {
     const { cluster, ports } = stage;
     const backup = { store: { bucket: 'backups', credentialsSecret: 's3' } };
