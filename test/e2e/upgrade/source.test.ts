@@ -155,7 +155,9 @@ e2eTest(
     assert.deepEqual(noFalseDifference((await at.get('mysql', 'shop')).status), []);
     assert.deepEqual(await members(at), pods);
 
-    if (/^9\./.test(await orders.sql('SELECT VERSION()'))) await followAdviceOnKeys(at);
+    // Since 0.3.0, InnoDB handles the keys of a new Mysql, so its status has no advice.
+    if (suite().from !== RELEASED && /^9\./.test(await orders.sql('SELECT VERSION()')))
+      await followAdviceOnKeys(at);
     await orders.replace(2);
     await orders.add();
     await orders.assertOneReceiptEach();
