@@ -4,7 +4,10 @@
 set -euo pipefail
 # shellcheck source=test/env/conda.sh
 . "$(dirname "$0")/conda.sh"
-fetch tools kubernetes-client=1.34.3 kubernetes-helm=3.19.0 actionlint=1.7.12 shellcheck=0.11.0
+# The packages get a folder of their own, because conda refuses one in which system.sh has put its links.
+fetch programs kubernetes-client=1.34.3 kubernetes-helm=3.19.0 actionlint=1.7.12 shellcheck=0.11.0
+mkdir -p "$TEST_TOOLS/tools/bin"
+ln -sf ../../programs/bin/{kubectl,helm,actionlint,shellcheck} "$TEST_TOOLS/tools/bin"
 fetch helm-4 kubernetes-helm=4.2.0
 fetch seaweedfs seaweedfs=4.18
 ln -sf ../../seaweedfs/bin/weed "$TEST_TOOLS/tools/bin/weed"
