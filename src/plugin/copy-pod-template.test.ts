@@ -3,7 +3,9 @@ import { test } from 'node:test';
 import { LABEL } from '../api/object-names-labels-and-ports.ts';
 import { copyPodTemplate } from './copy-pod-template.ts';
 
-/** Returns a template that selects this Mysql in several ways, and has the text `shop` in other places too. */
+/**
+ * Returns a template that selects this Mysql in several ways, and has the text `shop` in other places too.
+ */
 const selecting = (name: string) => ({
   labels: { team: 'shop' },
   topologySpreadConstraints: [
