@@ -201,6 +201,8 @@ describe('undo', { skip: noMysqld || without('undo', '8.0.23') }, () => {
 
   test('old_alter_table makes neither a session of the undo nor a replica copy a table', async () => {
     await scene.sql('CREATE DATABASE copies', 'CREATE TABLE copies.t (id INT AUTO_INCREMENT PRIMARY KEY)');
+    // The table needs a row, because MySQL 9.7 rebuilds an empty table to add a column (MySQL bug 113051).
+    await scene.sql('INSERT INTO copies.t VALUES (1)');
     const tableId = () =>
       scene.sql("SELECT TABLE_ID FROM information_schema.INNODB_TABLES WHERE NAME = 'copies/t'");
     const original = await tableId();
