@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs';
 import { cp, mkdir, readdir, readFile, rename, rm, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { lengthOf } from '../../../src/backup/repository/list-files-to-back-up.ts';
+import { createConnection } from 'mysql2/promise';
 import { backupJob } from '../../../src/controller/features/backup/desired-cronjobs.ts';
 import { withoutMarkers } from '../../../src/mysql/group/timeline-marker-gtids.ts';
 import { count } from '../../../src/mysql/gtid.ts';
@@ -197,17 +197,28 @@ describe('clone.sh', { skip }, () => {
     await machine.remove([job, other]);
   });
 
-  test("a backup's clone is no faster than spec.backup.cloneMiBPerSecond allows", async () => {
+  test("a backup's clone runs with spec.backup.cloneMiBPerSecond as its bandwidth limit", async () => {
     const backup = { store: { bucket: 'backups' }, cloneMiBPerSecond: 8 };
     const { spec } = backupJob(aMysql({ backup }), backup, 'operator');
     const containers =
       spec?.jobTemplate.spec?.template.spec?.initContainers?.filter(({ name }) => name === 'clone') ?? [];
-    const job = await jobFor(machine, server);
-    await runJob(job, { template: { spec: { containers } } }, {}, { MYSQL_EMPTY_SCRATCH: '' });
-    const { STARTED = '', TIME = '' } = await factsOf(job);
-    const { bytes } = await lengthOf(at(job, 'copy'));
-    // MySQL keeps to the limit only roughly.
-    assert.ok((Date.parse(TIME) - Date.parse(STARTED)) / 1_000 > (0.7 * bytes) / (8 * 2 ** 20), job.log);
+    using link = await heldLink(server.port);
+    const job = await jobFor(machine, link);
+    // The test reads the limit and does not time the clone, because MySQL starts to throttle only after a burst
+    // that is as large as this donor.
+    const readLimit = async () => {
+      await link.untilHeld();
+      const socketPath = join(job.folder, 'run', 'mysqld.sock');
+      const recipient = await createConnection({ socketPath, user: 'mysql' });
+      const [rows] = await recipient.query('SELECT @@clone_max_data_bandwidth AS mibPerSecond');
+      await recipient.end();
+      return rows;
+    };
+    const [rows] = await Promise.all([
+      readLimit().finally(link.release),
+      runJob(job, { template: { spec: { containers } } }, {}, { MYSQL_EMPTY_SCRATCH: '' }),
+    ]);
+    assert.deepEqual(rows, [{ mibPerSecond: 8 }]);
     await machine.remove([job]);
   });
 
