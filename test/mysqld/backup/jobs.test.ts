@@ -204,8 +204,8 @@ describe('clone.sh', { skip }, () => {
       spec?.jobTemplate.spec?.template.spec?.initContainers?.filter(({ name }) => name === 'clone') ?? [];
     using link = await heldLink(server.port);
     const job = await jobFor(machine, link);
-    // The test reads the limit and does not time the clone, because MySQL starts to throttle only after a burst
-    // that is as large as this donor.
+    // The test reads the limit and does not time the clone, because MySQL starts to throttle only after a
+    // burst that is as large as this donor.
     const readLimit = async () => {
       await link.untilHeld();
       const socketPath = join(job.folder, 'run', 'mysqld.sock');
