@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { e2eTest } from '../support/e2e.ts';
 import { pollCluster } from '../support/kubectl.ts';
-import { local, podsOf, primaryOf, signal } from '../support/members.ts';
+import { inMember, local, podsOf, primaryOf, signal } from '../support/members.ts';
 import { suite } from '../support/names.ts';
 import { realMysql } from '../support/samples.ts';
 
@@ -99,6 +99,14 @@ e2eTest(
     assert.deepEqual(new Set(await logins()), new Set(['in']));
 
     const password = await passwordOf();
+    // A member can warm its cache only with a password that its kubelet has mounted, and each pod's Secret is
+    // refreshed on its own schedule.
+    await pollCluster('all members have mounted the new password', 180, async () => {
+      const mounted = await Promise.all(
+        podsOf('m', 3).map((pod) => inMember(at, pod, 'cat /etc/mysql-credentials/password.app')),
+      );
+      return mounted.every((text) => text.trim() === password);
+    });
     const primary = await primaryOf(at, 'm');
     const tellsOf = () => inPod(WITHOUT_TLS, 'm', password);
     await pollCluster('it gets in without TLS', 30, async () => (await tellsOf()).trim() === 'in');
