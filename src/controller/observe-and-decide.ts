@@ -26,14 +26,36 @@ export async function observeAndDecide(
   ports: ReconcileDependencies,
   signal: AbortSignal,
 ): Promise<Decided | undefined> {
-  let decided = await decideOnce(ref, ports, signal);
-  // The members' reports contradict each other while a group changes its view. Observe once more, or each
-  // election would be reported as QuorumLost.
-  if (decided?.decision.unsure) decided = await decideOnce(ref, ports, signal);
+  const decided = await decideConsistently(() => decideOnce(ref, ports, signal));
   if (decided?.facts.observed.usedCache && !mayUseCache(decided))
-    return decideOnce(ref, { ...ports, cache: undefined }, signal);
+    return decideConsistently(() => decideOnce(ref, { ...ports, cache: undefined }, signal));
   return decided;
 }
+
+/** The most observations that follow one with contradictory reports in the same reconcile. */
+const MAX_REPEATS = 4;
+
+/**
+ * Observes again if the members' reports contradict each other, as they do while a group changes its view.
+ * Each election or join would otherwise be reported as QuorumLost.
+ *
+ * Members join one right after another, so it goes on while the views keep changing. It does not go on while
+ * a member is unresponsive, because each observation would then wait for a timeout.
+ */
+async function decideConsistently(
+  decideNow: () => Promise<Decided | undefined>,
+): Promise<Decided | undefined> {
+  let decided = await decideNow();
+  for (let repeats = 0; decided?.decision.unsure && repeats < MAX_REPEATS; repeats += 1) {
+    const views = viewsOf(decided);
+    decided = await decideNow();
+    if (!decided || decided.facts.unresponsive.length > 0 || viewsOf(decided) === views) break;
+  }
+  return decided;
+}
+
+const viewsOf = ({ facts }: Decided): string =>
+  facts.selfReportedInGroup.map(({ report }) => report?.viewId).join();
 
 /**
  * Updates the cache of the objects that a Mysql owns, at the end of a reconcile. `written` is the Mysql with

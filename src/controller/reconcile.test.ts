@@ -356,5 +356,22 @@ describe('a reconcile', () => {
       }),
     );
     assert.deepEqual([state, writes, asked], ['Healthy', 0, 2]);
+
+    /** Reconciles while each member reports another view, for the first `times` observations. */
+    const reconcileWhileChanging = async (times: number, step: number) => {
+      let observations = 0;
+      const result = await reconcileOnce(
+        asking((now) => {
+          observations += 1;
+          if (observations > times) return now;
+          return now.map((one, ordinal) => ({ ...one, viewId: `1:${observations * step + ordinal}` }));
+        }),
+      );
+      return [result.state, observations];
+    };
+    assert.deepEqual(await reconcileWhileChanging(3, 1), ['Healthy', 4]);
+    // The observations are bounded, and end early if the views no longer change.
+    assert.deepEqual(await reconcileWhileChanging(9, 1), ['QuorumLost', 5]);
+    assert.deepEqual(await reconcileWhileChanging(9, 0), ['QuorumLost', 2]);
   });
 });

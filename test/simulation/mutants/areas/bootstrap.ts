@@ -248,8 +248,8 @@ export const bootstrap: readonly Guard[] = [
     name: 'contradicting-answers',
     against: 'every change of a view is told as an outage',
     file: 'src/controller/observe-and-decide.ts',
-    find: '  if (decided?.decision.unsure) decided = await decideOnce(ref, ports, signal);\n',
-    replace: '',
+    find: 'decided?.decision.unsure && repeats < MAX_REPEATS',
+    replace: 'false',
     killers: ['src/controller/reconcile.test.ts'],
   },
   {
