@@ -32,15 +32,15 @@ export async function observeAndDecide(
   return decided;
 }
 
-/** The most observations that follow one with contradictory reports in the same reconcile. */
+/** Limits how often the members are queried again, so that a reconcile ends even in an unstable group. */
 const MAX_REPEATS = 4;
 
 /**
  * Observes again if the members' reports contradict each other, as they do while a group changes its view.
  * Each election or join would otherwise be reported as QuorumLost.
  *
- * Members join one right after another, so it goes on while the views keep changing. It does not go on while
- * a member is unresponsive, because each observation would then wait for a timeout.
+ * The queries are repeated while the views keep changing, because members may join one right after another.
+ * If a member is unresponsive, they are repeated only once, because each attempt waits for a timeout.
  */
 async function decideConsistently(
   decideNow: () => Promise<Decided | undefined>,
