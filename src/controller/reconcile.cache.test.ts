@@ -67,6 +67,26 @@ describe('reconciles that follow a change', () => {
     );
   });
 
+  test('a reconcile that has reread the cached objects queries the members again if their reports then contradict each other', async (t) => {
+    const { stage, reconcile } = await aFailover();
+    await using _ = stage;
+    stage.advance(7_000);
+    const { members } = stage.ports;
+    const report = members.report.bind(members);
+    let observations = 0;
+    t.mock.method(members, 'report', async (...args: Parameters<typeof report>) => {
+      observations += 1;
+      const now = await report(...args);
+      // First db-0 seems to be in another group. Making it leave needs objects that are not from the cache.
+      if (observations === 1)
+        return now.map((one, ordinal) => (ordinal === 0 ? { ...one, state: 'ONLINE', viewId: '0:1' } : one));
+      // The view then changes while the members are queried.
+      return observations === 2 ? now.map((one, ordinal) => ({ ...one, viewId: `1:${ordinal}` })) : now;
+    });
+    const { state, reads } = await reconcile();
+    assert.deepEqual([state, observations, reads], ['Joining', 3, 2 + 9 + 9]);
+  });
+
   test('a reconcile bypasses the object cache when another reconciler process has written the status', async () => {
     const { stage, reconcile } = await aFailover();
     await using _ = stage;

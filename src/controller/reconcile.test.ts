@@ -374,4 +374,20 @@ describe('a reconcile', () => {
     assert.deepEqual(await reconcileWhileChanging(9, 1), ['QuorumLost', 5]);
     assert.deepEqual(await reconcileWhileChanging(9, 0), ['QuorumLost', 2]);
   });
+
+  test('a reconcile queries the members only twice while one is unresponsive, even if the views of the others keep changing', async (t) => {
+    await using stage = await aConvergedStage();
+    const { members } = stage.ports;
+    const report = members.report.bind(members);
+    let observations = 0;
+    t.mock.method(members, 'report', async (...args: Parameters<Members['report']>) => {
+      observations += 1;
+      return (await report(...args)).map((one, ordinal) =>
+        ordinal === 2
+          ? { answered: false, name: one.name, why: 'did not answer in time' }
+          : { ...one, viewId: `1:${observations + ordinal}` },
+      );
+    });
+    assert.deepEqual([(await stage.reconcile()).state, observations], ['QuorumLost', 2]);
+  });
 });

@@ -253,6 +253,22 @@ export const bootstrap: readonly Guard[] = [
     killers: ['src/controller/reconcile.test.ts'],
   },
   {
+    name: 'repeats-with-timeouts',
+    against: 'the report of an outage waits for five query timeouts',
+    file: 'src/controller/observe-and-decide.ts',
+    find: ' || decided.facts.unresponsive.length > 0',
+    replace: '',
+    killers: ['src/controller/reconcile.test.ts'],
+  },
+  {
+    name: 'repeats-without-cache',
+    against: 'a change of the view is reported as an outage if the reconcile has just bypassed its cache',
+    file: 'src/controller/observe-and-decide.ts',
+    find: 'decideConsistently(() => decideOnce(ref, { ...ports, cache: undefined }, signal))',
+    replace: 'decideOnce(ref, { ...ports, cache: undefined }, signal)',
+    killers: ['src/controller/reconcile.cache.test.ts'],
+  },
+  {
     name: 'view-change',
     against: 'a group is stopped in the second in which its view changes',
     file: 'src/controller/decide/quorum-lost.ts',
