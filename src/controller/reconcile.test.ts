@@ -314,59 +314,45 @@ describe('a reconcile', () => {
     assert.ok(stage.live('Service', 'db-read'));
   });
 
-  test('a reconcile queries the members again instead of reporting an outage when their reports contradict each other', async () => {
+  test('a reconcile queries the members again instead of reporting an outage when their reports contradict each other', async (t) => {
     await using stage = await aConvergedStage({ size: 2 });
     const { members } = stage.ports;
+    const report = members.report.bind(members);
     let last: readonly MemberReport[] = [];
-    const asking = (change: (now: readonly MemberReport[]) => readonly MemberReport[]): Members => ({
-      probeAdminPort: members.probeAdminPort.bind(members),
-      bootstrap: members.bootstrap.bind(members),
-      join: members.join.bind(members),
-      rebuild: members.rebuild.bind(members),
-      leave: members.leave.bind(members),
-      cancel: members.cancel.bind(members),
-      endSessions: members.endSessions.bind(members),
-      setPrimary: members.setPrimary.bind(members),
-      setReadOnly: members.setReadOnly.bind(members),
-      setUsers: members.setUsers.bind(members),
-      reviewAccounts: members.reviewAccounts.bind(members),
-      setUpPooler: members.setUpPooler.bind(members),
-      report: async (...args) => {
-        last = await members.report(...args);
+    /** Runs one reconcile in which `change` alters the members' reports. */
+    const reconcileWith = async (change: (now: readonly MemberReport[]) => readonly MemberReport[]) => {
+      const { mock } = t.mock.method(members, 'report', async (...args: Parameters<Members['report']>) => {
+        last = await report(...args);
         return [...change(last)];
-      },
-    });
-    const reconcileOnce = (by: Members) => reconcile(REF, { ...stage.ports, members: by }, signal());
-    await reconcileOnce(asking((now) => now));
+      });
+      return reconcile(REF, stage.ports, signal()).finally(() => mock.restore());
+    };
+    await reconcileWith((now) => now);
     const [oldView] = last;
     stage.apply({ size: 3 });
     await stage.converged();
     let asked = 0;
-    const { state, writes } = await reconcileOnce(
-      asking((now) => {
-        asked += 1;
-        // The first reports disagree: db-0 was queried before db-2 joined, db-1 afterwards, and db-2 just
-        // before its join.
-        return asked === 1
-          ? now.map((one, ordinal) => {
-              if (ordinal === 0) return oldView ?? one;
-              return ordinal === 2 && one.answered ? { ...one, state: 'OFFLINE', viewId: undefined } : one;
-            })
-          : now;
-      }),
-    );
+    const { state, writes } = await reconcileWith((now) => {
+      asked += 1;
+      // The first reports disagree: db-0 was queried before db-2 joined, db-1 afterwards, and db-2 just
+      // before its join.
+      return asked === 1
+        ? now.map((one, ordinal) => {
+            if (ordinal === 0) return oldView ?? one;
+            return ordinal === 2 && one.answered ? { ...one, state: 'OFFLINE', viewId: undefined } : one;
+          })
+        : now;
+    });
     assert.deepEqual([state, writes, asked], ['Healthy', 0, 2]);
 
     /** Reconciles while each member reports another view, for the first `times` observations. */
     const reconcileWhileChanging = async (times: number, step: number) => {
       let observations = 0;
-      const result = await reconcileOnce(
-        asking((now) => {
-          observations += 1;
-          if (observations > times) return now;
-          return now.map((one, ordinal) => ({ ...one, viewId: `1:${observations * step + ordinal}` }));
-        }),
-      );
+      const result = await reconcileWith((now) => {
+        observations += 1;
+        if (observations > times) return now;
+        return now.map((one, ordinal) => ({ ...one, viewId: `1:${observations * step + ordinal}` }));
+      });
       return [result.state, observations];
     };
     assert.deepEqual(await reconcileWhileChanging(3, 1), ['Healthy', 4]);
