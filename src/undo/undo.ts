@@ -249,8 +249,8 @@ export class Undo {
     if (progress.stage !== 'parts') return;
     if (answer.skipsConflicts && progress.count > 1)
       await primary.once(own.gtid('skipping', 1), commitNothing);
-    // An earlier run may have ended after it committed a part, and before the empty transaction that orders
-    // that part on the secondaries (apply/hold-parents.ts). So send that barrier now.
+    // An earlier run may have ended after it committed a part, and before the barrier that orders that part
+    // on the secondaries (apply/hold-parents.ts). So send that barrier now.
     if (progress.committed > 0 && this.#journal.foreignKeys.some(restricts)) await sendBarrier(primary, own);
     for (let part = progress.committed + 1; part <= progress.count; part += 1) {
       this.#journal.workspace.say(`transaction ${part} of ${progress.count}`);

@@ -4,15 +4,14 @@
  *
  * Secondaries order transactions by their write sets, and a row that the undo sends without foreign key
  * checks does not have its parent in the write set. So a second session locks those parents until the undo
- * has committed and has sent a barrier. The barrier is an empty transaction: it has no write set, and so runs
- * alone on every secondary.
+ * has committed and has sent a barrier, which is a transaction that runs alone on every secondary.
  */
 import { isMissing } from '../../mysql/accounts/tenant-owners-table.ts';
 import { quoteTable } from '../../mysql/sql/catalog.ts';
 import { all, areSame, listOf, matches } from '../base/column-sql.ts';
 import type { OwnGtids } from '../base/own-gtids.ts';
 import type { Primary } from '../base/primary.ts';
-import { commitNothing, type UndoSession } from '../base/session.ts';
+import type { UndoSession } from '../base/session.ts';
 import { sql } from '../base/sql.ts';
 import { columnsNamed, type ForeignKey, isSameTable, named, plainColumns } from '../base/table-shape.ts';
 import { ROW } from '../base/workspace.ts';
@@ -21,6 +20,12 @@ import { conditionsFor, SELECT_BY_INDEX, type Values } from '../merge/live-rows.
 import type { Merged } from '../merge/merge.ts';
 import { tableNamed, type WorkingTables } from '../merge/working-tables.ts';
 import { restricts } from './send-rows.ts';
+
+/**
+ * The statement of a barrier. It only writes InnoDB's redo log to disk, but the secondaries order it like
+ * DDL. An empty transaction is no barrier, because MySQL 9.7 applies it in parallel with other transactions.
+ */
+const BARRIER = 'FLUSH ENGINE LOGS';
 
 /**
  * Selects the values that the foreign key `key` has on the primary in the rows of `table` that the undo
@@ -119,8 +124,7 @@ export class HeldParents implements Disposable {
 }
 
 export async function sendBarrier(primary: Primary, own: OwnGtids): Promise<void> {
-  await primary.once(
-    own.gtid('barriers', own.lastIn(await primary.executed(), 'barriers') + 1),
-    commitNothing,
+  await primary.once(own.gtid('barriers', own.lastIn(await primary.executed(), 'barriers') + 1), (session) =>
+    session.run(BARRIER),
   );
 }

@@ -15,7 +15,7 @@ import { formatGtidSet, type GtidSet, has } from '../../mysql/gtid.ts';
  * - `parts` has the transactions ("parts") that revert the rows, if they are divided among several.
  * - `skipping` has one empty transaction, which records that the parts may have skipped conflicts.
  * - `aside` has the DDL that moves new tables and stored objects out of the way of the old ones.
- * - `barriers` has the empty transactions that order an undo on the secondaries (apply/hold-parents.ts).
+ * - `barriers` has the statements that order an undo on the secondaries (apply/hold-parents.ts).
  */
 const SERIES = ['definitions', 'whole', 'parts', 'skipping', 'aside', 'barriers'] as const;
 export type Series = (typeof SERIES)[number];
