@@ -86,6 +86,9 @@ export class Primary implements Disposable {
       await session.run(`SET gtid_next = ${quoteText(gtid)}`);
       if (await session.number(`SELECT GTID_SUBSET(${quoteText(gtid)}, @@global.gtid_executed)`))
         return this.close();
+      // A read-only server accepts an empty transaction or a FLUSH. If this member has left its group since
+      // the session was opened, that would be an errant transaction.
+      if (!(await isWritable(session))) throw new Retryable('the primary has become read-only');
       await work(session);
       await session.run("SET gtid_next = 'AUTOMATIC'");
     });

@@ -6,11 +6,12 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import type { ConflictRow, UndoPlan, UndoResult } from '../../../src/api/undo.ts';
 import { prepareTarget } from '../../../src/mysql/copy/session-variables.ts';
-import { isUndoUuid } from '../../../src/mysql/group/undo-gtids.ts';
+import { isUndoUuid, undoUuid } from '../../../src/mysql/group/undo-gtids.ts';
 import { connect } from '../../../src/mysql/sql/connect.ts';
 import { NewConflicts } from '../../../src/undo/apply/check-consent.ts';
 import { raiseCounter } from '../../../src/undo/apply/raise-counter.ts';
-import { NeedsRestore, NeedsVolume, UndoSession } from '../../../src/undo/base/session.ts';
+import { Primary } from '../../../src/undo/base/primary.ts';
+import { commitNothing, NeedsRestore, NeedsVolume, UndoSession } from '../../../src/undo/base/session.ts';
 import { readShape } from '../../../src/undo/base/table-shape.ts';
 import { executedOn } from '../support/content.ts';
 import { ROOT_PASSWORD } from '../support/group.ts';
@@ -624,5 +625,25 @@ describe('undo', { skip: noMysqld || without('undo', '8.0.23') }, () => {
       /after these statements, and then rename again: (.*)/.exec(await refusalOf(dropped)) ?? assert.fail();
     await scene.sql(...statements.split(/(?<=;) /));
     assert.match(await refusalOf(dropped), /^the log does not have what ALTER TABLE/);
+  });
+
+  test('logs no transaction without rows on a member that has become read-only, and logs it once a primary takes writes', async () => {
+    const uuid = undoUuid('0'.repeat(22));
+    const address = { name: 'db-0', host: '127.0.0.1', port: scene.primary.port, connectTimeout: 10_000 };
+    const target = { ...address, user: 'root', password: ROOT_PASSWORD, certificates: undefined };
+    const retrying = Promise.withResolvers<string>();
+    using primary = new Primary(async () => [target], retrying.resolve);
+    // This opens the session while the member is still writable.
+    await primary.executed();
+    await scene.sql('SET GLOBAL super_read_only = ON');
+    const committing = primary.once(`${uuid}:1`, commitNothing);
+    try {
+      await Promise.race([retrying.promise, committing]);
+      assert.equal((await executedOn(scene.primary)).has(uuid), false);
+    } finally {
+      await scene.sql('SET GLOBAL read_only = OFF');
+      await committing;
+    }
+    assert.equal((await executedOn(scene.primary)).has(uuid), true);
   });
 });

@@ -220,4 +220,13 @@ export const undo: readonly Guard[] = [
     killers: ['test/mysqld/undo/undo-failover.test.ts'],
     testPattern: 'removed without checks',
   },
+  {
+    name: 'undo-on-read-only-member',
+    against: 'a former primary logs a barrier or an empty transaction that its group does not have',
+    file: 'src/undo/base/primary.ts',
+    find: 'if (!(await isWritable(session))) throw',
+    replace: 'if (false) throw',
+    killers: ['test/mysqld/undo/undo.test.ts'],
+    testPattern: 'has become read-only',
+  },
 ];
