@@ -25,6 +25,15 @@ const CASES = [...PLAIN_CASES, ...ACCIDENT_CASES];
 
 describe('undo', { skip: noMysqld || without('undo', '8.0.23') }, () => {
   let scene: Scene;
+  const rootOnPrimary = () => ({
+    name: 'db-0',
+    host: '127.0.0.1',
+    port: scene.primary.port,
+    connectTimeout: 10_000,
+    user: 'root',
+    password: ROOT_PASSWORD,
+    certificates: undefined,
+  });
   const run = (index: number, statements: readonly string[] = []) => [`USE case${index}`, ...statements];
   const EXCLUDED = CASES.flatMap(({ excluded = [] }, index) =>
     excluded.map((table) => ({ database: `case${index}`, table })),
@@ -207,13 +216,7 @@ describe('undo', { skip: noMysqld || without('undo', '8.0.23') }, () => {
     const tableId = () =>
       scene.sql("SELECT TABLE_ID FROM information_schema.INNODB_TABLES WHERE NAME = 'copies/t'");
     const original = await tableId();
-    const address = { name: 'db-0', host: '127.0.0.1', port: scene.primary.port, connectTimeout: 10_000 };
-    const session = await connect({
-      ...address,
-      user: 'root',
-      password: ROOT_PASSWORD,
-      certificates: undefined,
-    });
+    const session = await connect(rootOnPrimary());
     try {
       const db = new UndoSession(session, 'target');
       await db.run('SET old_alter_table = ON');
@@ -627,12 +630,10 @@ describe('undo', { skip: noMysqld || without('undo', '8.0.23') }, () => {
     assert.match(await refusalOf(dropped), /^the log does not have what ALTER TABLE/);
   });
 
-  test('logs no transaction without rows on a member that has become read-only, and logs it once a primary takes writes', async () => {
+  test('does not commit an empty transaction on a member that has become read-only, and commits it once the member is writable again', async () => {
     const uuid = undoUuid('0'.repeat(22));
-    const address = { name: 'db-0', host: '127.0.0.1', port: scene.primary.port, connectTimeout: 10_000 };
-    const target = { ...address, user: 'root', password: ROOT_PASSWORD, certificates: undefined };
     const retrying = Promise.withResolvers<string>();
-    using primary = new Primary(async () => [target], retrying.resolve);
+    using primary = new Primary(async () => [rootOnPrimary()], retrying.resolve);
     // This opens the session while the member is still writable.
     await primary.executed();
     await scene.sql('SET GLOBAL super_read_only = ON');
