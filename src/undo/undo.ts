@@ -249,8 +249,8 @@ export class Undo {
     if (progress.stage !== 'parts') return;
     if (answer.skipsConflicts && progress.count > 1)
       await primary.once(own.gtid('skipping', 1), commitNothing);
-    // An earlier run may have ended after it committed a part, and before the barrier that orders that part
-    // on the secondaries (apply/hold-parents.ts). So send that barrier now.
+    // A resumed undo first sends a barrier, which makes the secondaries apply all earlier transactions before
+    // any later one (apply/hold-parents.ts). The interrupted run may have committed rows without sending it.
     if (progress.committed > 0 && this.#journal.foreignKeys.some(restricts)) await sendBarrier(primary, own);
     for (let part = progress.committed + 1; part <= progress.count; part += 1) {
       this.#journal.workspace.say(`transaction ${part} of ${progress.count}`);

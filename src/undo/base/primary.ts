@@ -86,8 +86,8 @@ export class Primary implements Disposable {
       await session.run(`SET gtid_next = ${quoteText(gtid)}`);
       if (await session.number(`SELECT GTID_SUBSET(${quoteText(gtid)}, @@global.gtid_executed)`))
         return this.close();
-      // A read-only server accepts an empty transaction or a FLUSH. If this member has left its group since
-      // the session was opened, that would be an errant transaction.
+      // Check that the server is still writable, because super_read_only does not refuse an empty transaction
+      // or a FLUSH. On a former primary that has left its group, either would become an errant transaction.
       if (!(await isWritable(session))) throw new Retryable('the primary has become read-only');
       await work(session);
       await session.run("SET gtid_next = 'AUTOMATIC'");
