@@ -7,7 +7,7 @@ import { type Parts, type Step, secondsFor, stepsFor } from './steps.ts';
  * The recorded seconds that the gate may add to the core. The gate may take 40 minutes, so this leaves
  * a few for tests that take longer than recorded.
  */
-export const BUDGET_SECONDS = 13 * 60;
+export const BUDGET_SECONDS = 10 * 60;
 
 export const CORE: readonly Row[] = ROWS.filter(({ level }) => level === 'core');
 
