@@ -376,4 +376,28 @@ describe('a reconcile', () => {
     });
     assert.deepEqual([(await stage.reconcile()).state, observations], ['QuorumLost', 2]);
   });
+
+  for (const size of [1, 3])
+    test(`a Mysql of size ${size} whose pods are Ready reports an outage only after all members miss two queries`, async (t) => {
+      await using stage = await aConvergedStage({ size });
+      const { members } = stage.ports;
+      const report = members.report.bind(members);
+      /** Runs one reconcile in which no member responds to the first `misses` queries. */
+      const reconcileMissing = async (misses: number) => {
+        let queries = 0;
+        const { mock } = t.mock.method(members, 'report', async (...args: Parameters<Members['report']>) => {
+          queries += 1;
+          const reports = await report(...args);
+          return queries > misses
+            ? reports
+            : reports.map(({ name }) => ({ answered: false, name, why: 'did not answer in time' }));
+        });
+        const result = await reconcile(REF, stage.ports, signal()).finally(() => mock.restore());
+        return { ...result, queries };
+      };
+      assert.partialDeepStrictEqual(await reconcileMissing(1), { state: 'Healthy', writes: 0, queries: 2 });
+      assert.partialDeepStrictEqual(await reconcileMissing(9), { state: 'FullOutage', queries: 2 });
+      // Once the status shows the outage, a reconcile waits for only one timeout.
+      assert.partialDeepStrictEqual(await reconcileMissing(9), { state: 'FullOutage', queries: 1 });
+    });
 });

@@ -43,8 +43,8 @@ export interface Decision {
   readonly transitional: boolean;
   readonly requeue: Requeue;
   /**
-   * True if the member reports contradict each other because they were read at different moments. The next
-   * reconcile will probably get consistent ones.
+   * True if querying the members again will probably give another result. Their reports may contradict each
+   * other because they were read at different moments, or members with Ready pods may have timed out once.
    */
   readonly unsure: boolean;
   /**

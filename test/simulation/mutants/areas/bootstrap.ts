@@ -253,6 +253,14 @@ export const bootstrap: readonly Guard[] = [
     killers: ['src/controller/reconcile.test.ts'],
   },
   {
+    name: 'outage-after-one-timeout',
+    against: 'a single timeout of the queries to all members is reported as an outage',
+    file: 'src/controller/decide/full-outage.ts',
+    find: 'unsure: wasAvailable && doubt !== undefined,',
+    replace: '',
+    killers: ['src/controller/reconcile.test.ts'],
+  },
+  {
     name: 'repeats-with-timeouts',
     against: 'the report of an outage waits for five query timeouts',
     file: 'src/controller/observe-and-decide.ts',
