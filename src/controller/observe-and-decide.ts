@@ -38,7 +38,7 @@ const MAX_REPEATS = 4;
 /**
  * Observes again if the members' reports contradict each other, as they do while a group changes its view.
  * Each election or join would otherwise be reported as QuorumLost. It also observes again if no member of an
- * available Mysql responds, so that a single timeout is not reported as FullOutage.
+ * available Mysql responds although pods are Ready, so that a single timeout is not reported as an outage.
  *
  * The queries are repeated while the views keep changing, because members may join one right after another.
  * If a member is unresponsive, they are repeated only once, because each attempt waits for a timeout.

@@ -396,8 +396,8 @@ describe('a reconcile', () => {
         return { ...result, queries };
       };
       assert.partialDeepStrictEqual(await reconcileMissing(1), { state: 'Healthy', writes: 0, queries: 2 });
-      assert.partialDeepStrictEqual(await reconcileMissing(9), { state: 'FullOutage', queries: 2 });
+      assert.partialDeepStrictEqual(await reconcileMissing(Infinity), { state: 'FullOutage', queries: 2 });
       // Once the status shows the outage, a reconcile waits for only one timeout.
-      assert.partialDeepStrictEqual(await reconcileMissing(9), { state: 'FullOutage', queries: 1 });
+      assert.partialDeepStrictEqual(await reconcileMissing(Infinity), { state: 'FullOutage', queries: 1 });
     });
 });

@@ -8,6 +8,7 @@ import type { State } from '../../api/reasons.ts';
 import { TRAITS } from '../../api/state-traits.ts';
 import type { DesiredSettings } from '../desired/operator-settings-types.ts';
 import type { Facts } from '../facts/facts.ts';
+import { hasJustLostContact } from '../facts/possibly-serving-members.ts';
 import { failingAgentMessages } from '../features/agent/decide-agent-failing-state.ts';
 import { agentRollout } from '../features/agent/decide-rollout.ts';
 import { agentWarnings } from '../features/agent/decide-unparsable-value-warnings.ts';
@@ -70,7 +71,7 @@ export function decide(facts: Facts, settings: DesiredSettings): Decision {
   const state = stateConsideringPlannedStart(conclusion, facts);
   const {
     message,
-    unsure = false,
+    unsure = hasJustLostContact(facts),
     bootstrap,
     rebuildCandidate,
     actions = [],

@@ -43,8 +43,8 @@ export interface Decision {
   readonly transitional: boolean;
   readonly requeue: Requeue;
   /**
-   * True if querying the members again will probably give another result. Their reports may contradict each
-   * other because they were read at different moments, or members with Ready pods may have timed out once.
+   * True if querying the members again may give another result. Either their reports contradict each other
+   * because they were read at different moments, or all queries timed out although pods are Ready.
    */
   readonly unsure: boolean;
   /**

@@ -5,7 +5,7 @@
  * (docs/adr/0003). The same rules bootstrap a new cluster (NotBootstrapped), where all GTID sets are empty.
  */
 
-import { conditionOf, isPromoted } from '../../api/mysql.ts';
+import { isPromoted } from '../../api/mysql.ts';
 import type { State } from '../../api/reasons.ts';
 import { firstTimeline, newTimeline, timelineOf, UNMARKED } from '../../mysql/group/timeline-marker-gtids.ts';
 import { contains, formatGtidSet, type GtidSet, parseGtidSet, subtract } from '../../mysql/gtid.ts';
@@ -38,14 +38,10 @@ export const awaitingUnresponsiveMembers: Rule = (facts) => {
   const doubt = unknownAvailability(facts);
   const finding = doubt ? `${doubt} Still missing` : awaitingAllMembers(facts);
   const why = isWaking(facts.observed) ? 'The Mysql starts after its sleep' : finding;
-  const wasAvailable = conditionOf(facts.observed.mysql.status, 'Available')?.status === 'True';
   return {
     state: 'FullOutage',
     message: `${why}: ${describeMemberProblems(facts.unresponsive)}.${wayOut}`,
     transitional,
-    // Query the members again before the first report of an outage. When the operator's own node or network
-    // stalls briefly, all queries time out together although the database serves.
-    unsure: wasAvailable && doubt !== undefined,
   };
 };
 

@@ -40,6 +40,17 @@ test('the Available condition is Unknown while members with Ready pods do not re
   assert.partialDeepStrictEqual(events, [{ type: 'Warning', reason: 'FullOutage' }]);
 });
 
+for (const [when, cluster, isRepeated] of [
+  ['no member responds although pods are Ready', unanswered(), true],
+  ['no member of a paused Mysql responds although pods are Ready', unanswered().spec({ paused: true }), true],
+  ['no member responds and no pod is Ready', down(), false],
+  ['the Ready pods refuse connections', unanswered().busy(0, 'restarting').busy(1, 'restarting'), false],
+  ['one member responds and says that it is OFFLINE', unanswered().offline(2), false],
+] as const)
+  test(`the members of an available Mysql are ${isRepeated ? '' : 'not '}queried again when ${when}`, () => {
+    assert.equal(after({ 0: healthy(), 1: cluster }).decision.unsure, isRepeated);
+  });
+
 test('the Available condition is Unknown while the only responding member sees the others as ONLINE', () => {
   const { available, decision } = after({ 0: healthy().silent(0).silent(1) });
   assert.deepEqual([available?.status, decision.state], ['Unknown', 'QuorumLost']);

@@ -37,6 +37,15 @@ export function possiblyServing(facts: Facts): readonly MemberView[] {
 }
 
 /**
+ * True if the Mysql was Available and no member responds now, although some may be serving. A brief stall of
+ * the operator's own node or network looks like this, because all queries then time out together.
+ */
+export const hasJustLostContact = (facts: Facts): boolean =>
+  conditionOf(facts.observed.mysql.status, 'Available')?.status === 'True' &&
+  !facts.members.some(({ report }) => report) &&
+  possiblyServing(facts).length > 0;
+
+/**
  * True if all members respond again after Available was Unknown, and one of them reaches a majority. Only the
  * operator may have been cut off, so that time must not count as an outage: after a long outage, the operator
  * would stop the group to bootstrap it again.

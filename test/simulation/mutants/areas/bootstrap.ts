@@ -255,9 +255,9 @@ export const bootstrap: readonly Guard[] = [
   {
     name: 'outage-after-one-timeout',
     against: 'a single timeout of the queries to all members is reported as an outage',
-    file: 'src/controller/decide/full-outage.ts',
-    find: 'unsure: wasAvailable && doubt !== undefined,',
-    replace: '',
+    file: 'src/controller/decide/decide.ts',
+    find: 'unsure = hasJustLostContact(facts),',
+    replace: 'unsure = false,',
     killers: ['src/controller/reconcile.test.ts'],
   },
   {
