@@ -11,7 +11,7 @@ import { type E2eTest, e2eTest } from '../support/e2e.ts';
 import { pollCluster } from '../support/kubectl.ts';
 import { local, podsOf, primaryOf, signal, switchTo } from '../support/members.ts';
 import { suite } from '../support/names.ts';
-import { install } from '../support/operator.ts';
+import { asleep, install } from '../support/operator.ts';
 import { realMysql } from '../support/samples.ts';
 import { allSettled, installReleased } from './takeover.ts';
 
@@ -20,6 +20,15 @@ const patch = (at: E2eTest, name: string, spec: object) =>
 
 const isNew = async (at: E2eTest, pod: string) =>
   agentContainerOf((await at.get('pod', pod))?.spec) !== undefined;
+
+/**
+ * Installs the present operator once the earlier one has scaled to zero, as docs/reference/older-builds.md
+ * says. A busy reconciler of that build would put its own pod template back for about a minute.
+ */
+async function upgradeOperator(): Promise<void> {
+  await asleep(300);
+  await install(suite().overlay);
+}
 
 /** Replaces the pod of one secondary that dates from before the operator upgrade, and returns its ordinal. */
 async function renewSecondary(at: E2eTest, name: string, size: number, state: string): Promise<number> {
@@ -40,7 +49,7 @@ e2eTest(
   async (at) => {
     await installReleased(FIRST_RELEASE_OF.modes);
     const visit = await sleepersOn(at, { nap: 3 }, { afterIdle: '1h' });
-    await install(suite().overlay);
+    await upgradeOperator();
     await allSettled(at, ['nap']);
     /**
      * Kills the primary, and returns whether the new primary's pod was created after the operator upgrade.
@@ -90,7 +99,7 @@ e2eTest(
     const follow = { host: 'east', credentialsSecret: 'east-standby', caSecret: 'east-standby' };
     await at.apply(realMysql('west', { size: 2, follow }));
     await at.until('west', 'Following', 300);
-    await install(suite().overlay);
+    await upgradeOperator();
     await allSettled(at, ['east', 'west'], { west: 'Following' });
     const rowsOn = async (pod: string) => (await local(at, pod, 'SELECT GROUP_CONCAT(id) FROM app.t')).trim();
 

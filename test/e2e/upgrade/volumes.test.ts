@@ -7,7 +7,7 @@ import { e2eTest } from '../support/e2e.ts';
 import { pollCluster } from '../support/kubectl.ts';
 import { assertSameRows, inMember, local, podsOf, primaryOf } from '../support/members.ts';
 import { suite } from '../support/names.ts';
-import { install } from '../support/operator.ts';
+import { asleep, install } from '../support/operator.ts';
 import { realMysql } from '../support/samples.ts';
 import { allSettled, installReleased, members, secretsOf } from './takeover.ts';
 
@@ -37,6 +37,8 @@ e2eTest(
     assert.deepEqual(await members(at), pods);
     assert.equal(await rowsWith(2), '1,2');
 
+    // Wait until the earlier reconciler has ended, because it could still put its own pod template back.
+    await asleep(300);
     const uids = pods.map((pod) => pod.split(' ')[1]);
     await at.kubectl('rollout', 'restart', 'statefulset', 'm');
     await pollCluster('each member has a new pod', 600, async () => {
