@@ -175,6 +175,9 @@ e2eTest(
       await using _ = await onlyOn([victim]);
       await moveTo(at, victim, FUNCTION);
     }
+    // Wait for the pod to be Ready, because the operator detects a lost node by the change of that condition.
+    // The kubelet may run the first readiness probe up to 30 s after the member is ONLINE.
+    await at.kubectl('wait', 'pod/m-2', '--for=condition=Ready', '--timeout=60s');
     undo.defer(async () => void (await power.run('on', victim)));
     const began = performance.now();
     await power.run('off', victim);
