@@ -1,12 +1,17 @@
 /** Runs Django's migrations and ORM, with the driver PyMySQL. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
+import { atLeast } from '../mysqld/support/installation.ts';
 import type { Application, Database } from './database.ts';
 import { fetched, notFetched, run } from './programs.ts';
 
+/** Django 6.1 refuses servers before MySQL 8.4, so for these Django 6.0 comes first in the path. */
+const FOLDERS = atLeast('8.4.0') ? ['django'] : ['django-6.0', 'django'];
+export const DJANGO_PATH: string = FOLDERS.map(fetched).join(':');
+
 export const manage = (database: Database, ...args: readonly string[]): Promise<Buffer> =>
   run('python3', ['-B', '-m', 'django', ...args, '--settings=settings', '--verbosity=0'], {
-    PYTHONPATH: `${fetched('django')}:${join(import.meta.dirname, 'django')}`,
+    PYTHONPATH: `${DJANGO_PATH}:${join(import.meta.dirname, 'django')}`,
     DATABASE: JSON.stringify(database),
   });
 
@@ -24,7 +29,7 @@ print(*User.objects.filter(groups__name="readers", date_joined__date="2024-07-02
 
 export const django: Application = {
   name: 'django',
-  skip: notFetched('django'),
+  skip: FOLDERS.map(notFetched).find(Boolean) ?? false,
   async install(database) {
     await manage(database, 'migrate', 'auth');
     assert.equal(await signUp(database, 'ana'), 'ana');

@@ -8,6 +8,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { requires } from '../support/requires.ts';
+import { DJANGO_PATH, django } from './django.ts';
 import { fetched, notFetched, QUICK_JVM } from './programs.ts';
 
 interface Driver {
@@ -24,8 +25,8 @@ const jdbc = (scheme: string): Driver => ({
 });
 const python = (file: string): Driver => ({
   command: ['python3', '-B', source(file)],
-  env: { PYTHONPATH: fetched('django') },
-  skip: notFetched('django'),
+  env: { PYTHONPATH: DJANGO_PATH },
+  skip: django.skip,
 });
 
 export const DRIVERS = {

@@ -18,7 +18,7 @@ needs Linux.
   --rows N          the rows of the backlog, in transactions of ten. A backfill sends twice as many (100000)
   --concurrency N,… the numbers of open requests to try (1,8,64)
   --megabytes N     the size of the one large transaction at the end (1000)
-  --debezium        also measure Debezium's embedded engine, which needs Maven and Java 17
+  --debezium        also measure Debezium's embedded engine, which needs Maven 3.10 and Java 25
   --failovers N     instead, send a table and its changes, the rows in all, from a group of three while its primary and the source
                     are each killed N times, and count the rows that are lost, wrong or out of order
   --help            this text`;

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Fetches the applications of `npm run test:apps` into FOLDER/apps. Needs Maven, Java 17, Go 1.25 and Python 3.10 with pip, or later ones.
+# Fetches the applications of `npm run test:apps` into FOLDER/apps. Needs Maven 3.10, Java 25, Go 1.27 and Python 3.15 with pip.
 # Usage: test/env/apps.sh [liquibase|django|mysqldump|keycloak|hikari|prisma|go]...      FOLDER is $TEST_TOOLS, or .cache/env
 set -euo pipefail
 # shellcheck source=test/env/conda.sh
@@ -25,7 +25,7 @@ from_maven() {
   local artifact
   for artifact; do
     mvn --quiet --batch-mode -Dmaven.repo.local="$apps/maven" \
-      org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy -Dartifact="$artifact" -DoutputDirectory="$PWD"
+      org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy -Dartifact="$artifact" -DoutputDirectory="$PWD"
   done
 }
 
@@ -37,6 +37,7 @@ build_prisma() {
 
 from_go() {
   go mod init drivers
+  go mod edit -go=1.27
   # in this folder, because another user may run the tests
   GOMODCACHE=$PWD/modules go get -modcacherw "$@"
 }
@@ -46,19 +47,23 @@ build_keycloak() {
   tar -xzf ./*.tar.gz --strip-components=1
   rm ./*.tar.gz
   # otherwise each start would do it, in this shared folder
-  bin/kc.sh build --db=mysql
+  # its Byte Buddy knows Java only up to 24
+  JAVA_OPTS_APPEND=-Dnet.bytebuddy.experimental=true bin/kc.sh build --db=mysql
 }
 
 [ $# -gt 0 ] || set -- liquibase django mysqldump keycloak hikari prisma go
 for name; do
   case $name in
     # the last series under an open-source licence
-    liquibase) cached liquibase from_maven org.liquibase:liquibase-core:4.33.0 com.mysql:mysql-connector-j:9.4.0 \
-      info.picocli:picocli:4.7.7 org.yaml:snakeyaml:2.4 com.opencsv:opencsv:5.11.2 commons-io:commons-io:2.19.0 \
-      org.apache.commons:commons-{lang3:3.17.0,text:1.13.1,collections4:4.5.0} ;;
-    django) cached django from_pypi Django==5.2.7 PyMySQL==1.2.4 asgiref==3.10.0 sqlparse==0.5.3 typing_extensions==4.15.0 tzdata==2025.2 ;;
-    hikari) cached hikari from_maven com.zaxxer:HikariCP:6.3.3 com.mysql:mysql-connector-j:9.4.0 org.slf4j:slf4j-api:2.0.17 \
-      org.mariadb.jdbc:mariadb-java-client:3.5.6 ;;
+    liquibase) cached liquibase from_maven org.liquibase:liquibase-core:4.33.0 com.mysql:mysql-connector-j:26.10.0 \
+      info.picocli:picocli:4.7.7 org.yaml:snakeyaml:2.7 com.opencsv:opencsv:5.12.0 commons-io:commons-io:2.22.0 \
+      org.apache.commons:commons-{lang3:3.22.0,text:1.15.0,collections4:4.6.0} ;;
+    django) cached django from_pypi Django==6.1.4 PyMySQL==1.2.4 asgiref==3.14.1 sqlparse==0.6.1 tzdata==2026.6
+      # the last series that accepts MySQL 8.0
+      cached django-6.0 from_pypi Django==6.0.11 ;;
+    hikari) cached hikari from_maven com.zaxxer:HikariCP:7.1.0 com.mysql:mysql-connector-j:26.10.0 org.slf4j:slf4j-api:2.0.20 \
+      org.mariadb.jdbc:mariadb-java-client:4.0.0 ;;
+    # the last series of the client and the adapter
     prisma) cached prisma build_prisma {prisma,@prisma/client,@prisma/adapter-mariadb}@7.10.1 ;;
     go) cached go from_go github.com/go-sql-driver/mysql@v1.11.0 ;;
     # for servers that come without one

@@ -65,7 +65,7 @@ export function startSource(
 
 /** Fetches Debezium with Maven into `folder`, and gives it a user. */
 export async function prepareDebezium(folder: string, server: Pod, sink: string) {
-  const copy = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies';
+  const copy = 'org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies';
   const project = join(import.meta.dirname, 'pom.xml');
   execFileSync(
     'mvn',
@@ -74,6 +74,7 @@ export async function prepareDebezium(folder: string, server: Pod, sink: string)
       '--batch-mode',
       '--file',
       project,
+      'enforcer:enforce',
       copy,
       `-DoutputDirectory=${folder}`,
       `-DmarkersDirectory=${folder}`,
