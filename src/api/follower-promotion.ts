@@ -24,13 +24,7 @@ export const acceptedDifferences = (mysql: Mysql): string =>
  * crds/mysql.yaml.
  */
 export type ComparisonState =
-  | 'Pending'
-  | 'Comparing'
-  | 'Equal'
-  | 'Different'
-  | 'Accepted'
-  | 'Unsupported'
-  | 'Skipped';
+  'Pending' | 'Comparing' | 'Equal' | 'Different' | 'Accepted' | 'Unsupported' | 'Skipped';
 
 /**
  * How a broken replication channel recovers: by itself, after a manual fix, or only with a new copy of the

@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import fc from '../../test/support/property.ts';
 import { microsOf, microTimestamp } from './timestamp.ts';
 
-test('a timestamp with microseconds survives formatting and parsing, and sorts as text in time order', () => {
+test('a timestamp with microseconds survives formatting and parsing, and sorts as text in time order', async () => {
   const moments = fc.integer({ min: 0, max: Date.UTC(2200, 0) * 1_000 });
-  fc.assert(
+  await fc.assert(
     fc.property(moments, moments, (one, other) => {
       assert.equal(microsOf(microTimestamp(one)), one);
       assert.equal(one < other, microTimestamp(one) < microTimestamp(other));

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { test } from 'node:test';
-import { fileURLToPath } from 'node:url';
 import type { PodSpec } from 'kubernetes-types/core/v1.d.ts';
 import { condition } from '../../test/support/protected.ts';
 import { doubtOf } from '../../test/support/resync-reason.ts';
@@ -153,10 +152,9 @@ test("a pooler's memory limit that is too small for Node is raised to 128Mi with
 });
 
 // V8 drops flags between releases, and Node refuses to start with an unknown one.
-test("the Node version in the operator's image accepts the pooler's command-line flags", () => {
-  const node = fileURLToPath(import.meta.resolve('node/bin/node'));
+test("Node accepts the pooler's command-line flags", () => {
   const flags = nodeFlagsWithin({ limits: { memory: '512Mi' } });
-  assert.equal(execFileSync(node, [...flags, '--print', '"up"'], { encoding: 'utf8' }), 'up\n');
+  assert.equal(execFileSync(process.execPath, [...flags, '--print', '"up"'], { encoding: 'utf8' }), 'up\n');
 });
 
 test('PoolerReady is Unknown rather than False while a new Mysql has no primary yet', async () => {

@@ -55,8 +55,8 @@ for (const text of ['', 'much', '10 Gi', '10gi', '1.2.3', '1e', 'Gi', '0x10', '1
     assert.equal(quantity(text), undefined));
 }
 
-test('a Kubernetes quantity has the same value whether it is written as a decimal such as 1.500 or in thousandths such as 1500m', () => {
-  fc.assert(
+test('a Kubernetes quantity has the same value whether it is written as a decimal such as 1.500 or in thousandths such as 1500m', async () => {
+  await fc.assert(
     fc.property(fc.nat(10_000_000), (thousandths) => {
       const whole = Math.floor(thousandths / 1_000);
       const rest = `${thousandths % 1_000}`.padStart(3, '0');

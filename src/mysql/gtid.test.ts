@@ -57,8 +57,8 @@ const elements = (set: GtidSet) =>
     ),
   );
 
-test('operations on GTID sets agree with those on sets of single transactions', () => {
-  fc.assert(
+test('operations on GTID sets agree with those on sets of single transactions', async () => {
+  await fc.assert(
     fc.property(sets, sets, (a, b) => {
       assert.deepEqual(elements(union(a, b)), elements(a).union(elements(b)));
       assert.deepEqual(elements(subtract(a, b)), elements(a).difference(elements(b)));
@@ -69,8 +69,8 @@ test('operations on GTID sets agree with those on sets of single transactions', 
   );
 });
 
-test('operations on GTID sets obey the laws of sets', () => {
-  fc.assert(
+test('operations on GTID sets obey the laws of sets', async () => {
+  await fc.assert(
     fc.property(sets, sets, (a, b) => {
       assert.ok(contains(union(a, b), a) && contains(union(a, b), b));
       assert.ok(sameGtids(union(subtract(a, b), b), union(a, b)));

@@ -3,6 +3,7 @@
  * so that memory use stays bounded.
  */
 import type { Socket } from 'node:net';
+import { countReadBytes } from '../util/collect-buffers.ts';
 import { EMPTY, ProtocolError, packet } from './protocol/bytes.ts';
 import { HEADER_BYTES } from './protocol/constants.ts';
 
@@ -162,6 +163,7 @@ export class PacketSocket {
   }
 
   readonly #received = (bytes: Buffer): void => {
+    countReadBytes(bytes.length);
     // Discard input after the end. A large chunk is the rest of an unwanted result, so destroy the socket
     // instead of reading it all.
     if (this.ended) return void (bytes.length > HEAD_BYTES / 4 && this.destroy());

@@ -1,7 +1,7 @@
 /**
  * Runs `npm ci` before `npm start` and `npm test`, unless the installed packages match package-lock.json.
- * This file is JavaScript with JSDoc types, because it runs before the install has brought the Node that
- * can run TypeScript. It avoids `?.` and `??`, so that even Node 12 gets as far as the message about its age.
+ * This file is JavaScript with JSDoc types, and avoids `?.` and `??`, so that even Node 12 gets as far as the
+ * message about its age.
  */
 
 // @ts-check
@@ -25,14 +25,9 @@ import { existsSync, lstatSync, mkdirSync, readFileSync, unlinkSync, writeFileSy
 
 /** npm's record of the installed packages. npm writes it last, so an interrupted install leaves none. */
 const INSTALLED = 'node_modules/.package-lock.json';
-/** The optional package whose install script downloads Node. npm puts that Node first on a script's PATH. */
-const RUNTIME = 'node_modules/node';
-const RUNTIME_MAJOR = 24;
 /** The file with the ID of the process that is installing. */
 const INSTALLER = '.cache/install.pid';
 const WAIT_MINUTES = 10;
-
-const [MAJOR = 0, MINOR = 0] = process.versions.node.split('.').map(Number);
 
 /** @type {(message: string) => never} */
 const fail = (message) => {
@@ -88,14 +83,6 @@ function dependenciesOf(folder, locked) {
   });
 }
 
-/**
- * Returns false for a package that may be absent. That includes the packaged Node on a recent Node of the
- * system, because it does not exist for every platform.
- * @type {(folder: string, entry: Package) => boolean}
- */
-const isNeeded = (folder, entry) =>
-  folder === RUNTIME ? MAJOR < RUNTIME_MAJOR || existsSync(RUNTIME) : isForThisMachine(entry);
-
 /** @type {(folder: string, wanted: Package, found: Package | undefined) => string | undefined} */
 function differenceOf(folder, wanted, found) {
   if (!found || !existsSync(`${folder}/package.json`)) return 'is missing';
@@ -116,25 +103,20 @@ function reasonToInstall(locked) {
   const folders = new Set(dependenciesOf('', locked));
   for (const folder of folders) {
     const wanted = locked[folder] || {};
-    if (isLink(folder) || !isNeeded(folder, wanted)) continue;
+    if (isLink(folder) || !isForThisMachine(wanted)) continue;
     const difference = differenceOf(folder, wanted, installed[folder]);
     if (difference) return `${nameOf(folder)} ${difference}`;
     for (const dependency of dependenciesOf(folder, locked)) folders.add(dependency);
   }
-  return lacksRuntime() ? `Node ${RUNTIME_MAJOR} is missing` : undefined;
+  return undefined;
 }
 
-const lacksRuntime = () => MAJOR < RUNTIME_MAJOR && !existsSync(`${RUNTIME}/bin/node`);
-
-/** Exits unless this Node is in `engines` of package.json, whose ranges begin with `^` or `>=`. */
+/** Exits if this Node is older than the major version in `engines` of package.json, such as `>=26`. */
 function requireSupportedNode() {
-  /** @type {string} */
-  const ranges = JSON.parse(readFileSync('package.json', 'utf8')).engines.node;
-  const isSupported = Array.from(ranges.matchAll(/(\^|>=)(\d+)\.(\d+)/g)).some(([, kind, major, minor]) =>
-    MAJOR === Number(major) ? MINOR >= Number(minor) : kind === '>=' && MAJOR > Number(major),
-  );
-  if (!isSupported)
-    fail(`This project needs Node ${ranges}, not ${process.versions.node}. Get one from https://nodejs.org.`);
+  const major = Number(JSON.parse(readFileSync('package.json', 'utf8')).engines.node.replace('>=', ''));
+  const { node } = process.versions;
+  if (Number.parseInt(node, 10) < major)
+    fail(`This project needs Node ${major} or later, not ${node}. Get it from https://nodejs.org.`);
 }
 
 function isAnotherInstallRunning() {
@@ -182,17 +164,13 @@ function install(reason) {
   const options = '--include=dev --include=optional --include=peer --no-legacy-peer-deps --loglevel=error';
   // Standard output belongs to the command that follows, whose reader may expect JSON.
   const { status } = spawnSync(`npm ci ${options}`, { shell: true, stdio: ['ignore', 2, 2] });
-  if (status === 0 && !lacksRuntime()) return;
-  // npm does not report the failure of an optional package, but then fails in the script `prepare`.
-  if (existsSync(INSTALLED) && lacksRuntime())
-    fail(
-      `The install did not bring Node ${RUNTIME_MAJOR}. "npm ci --foreground-scripts" shows why. Try again, or install Node ${RUNTIME_MAJOR} yourself.`,
-    );
+  if (status === 0) return;
   fail('The packages could not be installed. Correct what npm reports above, and run the command again.');
 }
 
 /** Installs the packages if needed. npm runs a script in the folder of package.json. */
 async function main() {
+  requireSupportedNode();
   const locked =
     packagesIn('package-lock.json') ||
     fail(
@@ -200,7 +178,6 @@ async function main() {
     );
   const first = reasonToInstall(locked);
   if (!first) return;
-  requireSupportedNode();
   if (isLink('node_modules'))
     fail(
       `The packages need an install, because ${first}. But node_modules is a link, and npm ci would empty its target. Remove the link, or update the target.`,

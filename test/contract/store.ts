@@ -240,7 +240,7 @@ async function cuttingProxy(
     client.on('error', () => server.destroy()).on('close', () => server.destroy());
     server.on('error', () => client.destroy()).on('close', () => client.destroy());
     client.pipe(server);
-    server.on('data', (chunk) => {
+    server.on('data', (chunk: Buffer) => {
       if (left === 0) return;
       client.write(chunk.subarray(0, left));
       left -= Math.min(left, chunk.length);

@@ -5,7 +5,7 @@ set -euo pipefail
 # shellcheck source=test/env/conda.sh
 . "$(dirname "$0")/conda.sh"
 # it refuses an @azure/storage-blob with a newer service version than its own: upgrade the two together
-package=azurite@3.37.0
+package=azurite@3.38.0
 folder=$TEST_TOOLS/azurite
 [ "$(cat "$folder/.fetched" 2>/dev/null)" != "$package" ] || exit 0
 npm install --prefix "$folder" --save-exact --ignore-scripts --no-audit --no-fund "$package" >&2

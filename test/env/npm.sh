@@ -1,12 +1,11 @@
 #!/usr/bin/env bash
-# Fetches the oldest and the newest npm that the documented installs are tested with, each beside the oldest Node series that runs it.
+# Fetches the oldest and the newest npm that the documented installs are tested with, each beside a Node 26. The oldest comes with its Node.
 # Usage: test/env/npm.sh      They go to FOLDER/npm-oldest and FOLDER/npm-newest, where FOLDER is $TEST_TOOLS, or .cache/env
 set -euo pipefail
 # shellcheck source=test/env/conda.sh
 . "$(dirname "$0")/conda.sh"
-# Node 20.19 comes with npm 10.8.2.
-fetch npm-oldest nodejs=20.19.3
-fetch npm-newest nodejs=22.22.3
+fetch npm-oldest nodejs=26.1.0
+fetch npm-newest nodejs=26.10.0
 newest=12.2.3
 folder=$TEST_TOOLS/npm-newest
 PATH=$folder/bin:$PATH

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import project from '../../package.json' with { type: 'json' };
@@ -12,9 +12,9 @@ import { temporaryFolder } from '../support/folder.ts';
 import { installIn, runIn, USER_ENV } from '../support/installed.ts';
 
 const MODEL = ['--model', '--speed', '20', '--port', '0', '--page-port', '0'];
-/** Makes any Node report version 20, so that the launcher's code for older versions runs. */
-const AS_NODE_20 =
-  '--import=data:text/javascript,Object.defineProperty(process.versions,"node",{value:"20.19.0"})';
+/** Makes any Node report version 24, which is too old. */
+const AS_NODE_24 =
+  '--import=data:text/javascript,Object.defineProperty(process.versions,"node",{value:"24.21.0"})';
 
 describe('the installed tarball', () => {
   const folder = temporaryFolder();
@@ -71,8 +71,8 @@ describe('the installed tarball', () => {
     assert.equal(await runIn(cwd, 'node_modules/.bin/kubectl-mysql', '--version'), `${project.version}\n`);
   });
 
-  test('when started with Node 20, the installed mysql-operator command serves its status page, prints working commands, and cleans up on SIGTERM', async (context) => {
-    const child = spawn('node', [AS_NODE_20, bin, '--verbose', ...MODEL], {
+  test('the installed mysql-operator command serves its status page, prints working commands, and cleans up on SIGTERM', async (context) => {
+    const child = spawn('node', [bin, '--verbose', ...MODEL], {
       cwd,
       env: USER_ENV,
       stdio: ['ignore', 'pipe', 'inherit'],
@@ -93,11 +93,9 @@ describe('the installed tarball', () => {
     assert.equal(existsSync(await enqueue(/KUBECONFIG=(\S+)/)), false);
   });
 
-  test('without the Node that the npm package brings, the mysql-operator command runs on a system Node 24, and fails on Node 20 with a message that asks for 24', async () => {
-    rmSync(join(cwd, 'node_modules/node'), { recursive: true });
-    assert.match(await runIn(cwd, process.execPath, bin, '--help'), /--once/);
-    await assert.rejects(runIn(cwd, 'node', AS_NODE_20, bin), {
-      stderr: /^mysql-operator needs Node 24, not 20.+ --include=optional\n$/,
-    });
-  });
+  test('on an older Node, the installed mysql-operator command fails with a message that asks for Node 26', () =>
+    assert.rejects(runIn(cwd, 'node', AS_NODE_24, bin), {
+      code: 1,
+      stderr: /^mysql-operator needs Node 26 or later, not 24\.21\.0\. Get it from /,
+    }));
 });

@@ -1,7 +1,4 @@
-/**
- * Runs the documented installs from a clone, a tarball and a git URL with the oldest and the newest npm. Both
- * run on a Node below 24, where the package depends on an install script.
- */
+/** Runs the documented installs from a clone, a tarball and a git URL with the oldest and the newest npm. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
@@ -20,7 +17,7 @@ const TARBALL = `mysql-operator-${project.version}.tgz`;
 /** The options that make a run quick, and keep it off the ports that others may use. */
 const MODEL = '--model --speed 20 --port 0 --page-port 0';
 const guide = (pattern: RegExp): string => documented('docs/user/local.md', pattern);
-const PREPARE = guide(/^npm (init|pkg) /);
+const PREPARE = guide(/^npm init /);
 const GLOBAL = guide(/^npm install --global/);
 
 /** Commits the files of the working tree to a new repository in `folder`, which stands in for the host. */
@@ -47,7 +44,7 @@ const assertReady = (output: string): void =>
 
 describe('the documented installs with npm', { concurrency: 2 }, () => {
   for (const [age, major] of [
-    ['oldest', 10],
+    ['oldest', 11],
     ['newest', 12],
   ] as const) {
     const bin = join(TEST_TOOLS, `npm-${age}/bin`);
@@ -110,16 +107,10 @@ describe('the documented installs with npm', { concurrency: 2 }, () => {
         await assertWorks(folder, (command) => command.replace('npx ', ''));
       });
 
-      test(`after npm ${major} has skipped the install scripts, mysql-operator names a command that makes it work`, async () => {
+      test(`the commands work after npm ${major} has installed the tarball without running any script`, async () => {
         const folder = aFolderWithTarball("a user's $folder");
-        // npm 12 skips them by default.
-        await sh(folder, `npm install --global ./${TARBALL}${major < 12 ? ' --ignore-scripts' : ''}`);
-        const error = await sh(folder, '! mysql-operator --help 2>&1');
-        await sh(
-          folder,
-          /^mysql-operator needs Node 24.+: (npm .+)\n$/.exec(error)?.[1] ?? assert.fail(error),
-        );
-        assert.match(await sh(folder, 'mysql-operator --help'), /--once/);
+        await sh(folder, `${GLOBAL} --ignore-scripts`);
+        await assertWorks(folder, (command) => command.replace('npx ', ''));
       });
     });
   }

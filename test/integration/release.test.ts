@@ -18,6 +18,7 @@ import { PROGRAMS } from '../../src/tools/build/bundle.ts';
 import { OWN_ARCHITECTURE } from '../../src/tools/build/image-layers.ts';
 import { BASE, buildMultiArchImage } from '../../src/tools/release/build-multi-arch-image.ts';
 import { type Released, release } from '../../src/tools/release/build-release-files.ts';
+import { NODE_VERSION } from '../../src/tools/release/node-version.ts';
 import { aPlatform } from '../support/base-image.ts';
 import { temporaryFolder } from '../support/folder.ts';
 import { USER_ENV } from '../support/installed.ts';
@@ -150,7 +151,7 @@ describe('the release', { skip: withoutKubectl }, () => {
         .split('\n')
         .filter((path) => path && !path.endsWith('/'));
 
-    test('the released image consists of only the base, Node and the bundled programs, for amd64 and arm64', () => {
+    test('the released image consists of only the base without its own Node, the pinned Node and the bundled programs, for amd64 and arm64', () => {
       assert.deepEqual(
         platforms().map(({ platform }) => platform),
         [
@@ -168,8 +169,11 @@ describe('the release', { skip: withoutKubectl }, () => {
           'NODE_ENV=production',
         ]);
         assert.deepEqual(layers.map(inflated).map(digestOf), rootfs.diff_ids);
-        const [base, node, app] = layers.map(filesIn);
-        assert.deepEqual([base, node], [['etc/base'], ['usr/local/bin/node']]);
+        const [base, library, node, app] = layers.map(filesIn);
+        assert.deepEqual(
+          [base, library, node],
+          [['etc/base'], ['usr/lib/libatomic.so.1'], ['usr/local/bin/node']],
+        );
         // The image must have the files that the Dockerfile copies, except that V8 code caches exist only for
         // the architecture of the build machine.
         const copied = dockerfileCopies(programs).filter(
@@ -179,6 +183,16 @@ describe('the release', { skip: withoutKubectl }, () => {
         for (const name of PROGRAMS) assert.ok(app.includes(`app/${name}.cjs`));
       }
     });
+
+    test('a release refuses a base image without libatomic, on which Node would not start', () =>
+      assert.rejects(
+        buildMultiArchImage(
+          (architecture) => aPlatform(join(work, 'bare'), architecture, [['etc/base']]),
+          programs,
+          'a:1',
+        ),
+        /^Misused: --base has no libatomic\.so\.1, .+: name a mirror of gcr\.io/,
+      ));
 
     test('the released image archive lists the same layers for registries and for docker load', () => {
       const { config, layers } = json(blob(platforms()[0].digest));
@@ -455,8 +469,8 @@ describe('the release', { skip: withoutKubectl }, () => {
     });
     assert.ok(bundled.length > 50);
     assert.deepEqual(purls.filter((purl) => purl.startsWith('pkg:npm/')).sort(), bundled.sort());
-    assert.ok(purls.includes(`pkg:generic/node@${process.versions.node}`));
-    assert.equal(purls.filter((purl) => purl.startsWith('pkg:oci/cc-debian13@sha256:')).length, 2);
+    assert.ok(purls.includes(`pkg:generic/node@${NODE_VERSION}`));
+    assert.equal(purls.filter((purl) => purl.startsWith('pkg:oci/nodejs26-debian13@sha256:')).length, 2);
   });
 
   for (const age of ['oldest', 'newest']) {
@@ -595,10 +609,11 @@ function dockerfileCopies(dist: string): string[] {
 }
 
 describe('the Dockerfile', () => {
-  test('the Dockerfile starts the reconciler, on the same distroless base as the released image', () => {
+  test('the Dockerfile starts the reconciler, on the same distroless base and Node as the released image', () => {
     const text = readFileSync(join(root, 'Dockerfile'), 'utf8');
     assert.match(text, /^ENTRYPOINT \["\/usr\/local\/bin\/node", "\/app\/reconcile\.cjs"\]$/m);
     assert.match(BASE, /^gcr\.io\/distroless\/\S+:nonroot$/);
     assert.ok(text.includes(`\nFROM ${BASE}\n`));
+    assert.ok(text.includes(`\nFROM node:${NODE_VERSION}-`));
   });
 });

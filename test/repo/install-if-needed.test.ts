@@ -17,10 +17,9 @@ const PACKAGES = {
   'node_modules/shared': { version: '1.0.0' },
   'node_modules/tool': { version: '1.0.0', optionalDependencies: { here: '1', elsewhere: '1' } },
   'node_modules/here': { version: '1.0.0', os: [process.platform], cpu: [process.arch] },
-  'node_modules/node': { version: '24.0.0' },
 };
 const LOCKED = {
-  '': { dependencies: { app: '1' }, devDependencies: { tool: '1' }, optionalDependencies: { node: '24' } },
+  '': { dependencies: { app: '1' }, devDependencies: { tool: '1' } },
   'node_modules/elsewhere': { version: '1.0.0', os: [`!${process.platform}`] },
   ...PACKAGES,
 };
@@ -39,7 +38,6 @@ function aProject(npm = INSTALLS) {
   write('bin/npm', `#!/bin/sh\necho "$*" >>asked\n${npm}\n`);
   for (const root of ['.', 'complete']) {
     for (const path of Object.keys(PACKAGES)) write(`${root}/${path}/package.json`, {});
-    write(`${root}/node_modules/node/bin/node`, '');
     write(`${root}/${RECORD}`, { packages: PACKAGES });
   }
   return {
@@ -49,7 +47,7 @@ function aProject(npm = INSTALLS) {
     lock: (path: string, entry: object) =>
       write('package-lock.json', { packages: { ...LOCKED, [path]: entry } }),
     installs: () => (existsSync(at('asked')) ? readFileSync(at('asked'), 'utf8').trim().split('\n') : []),
-    async run(node = '20.19.0') {
+    async run(node = '26.0.0') {
       const asNode = `--import=data:text/javascript,Object.defineProperty(process.versions,"node",{value:"${node}"})`;
       const child = spawn(process.execPath, [asNode, join(import.meta.dirname, '../..', SCRIPT)], {
         cwd: folder.path,
@@ -97,10 +95,6 @@ const CHANGES: Record<string, [(clone: ReturnType<typeof aProject>) => void, str
     (clone) => clone.remove('node_modules/here'),
     'here is missing',
   ],
-  'no install script has downloaded Node': [
-    (clone) => clone.remove('node_modules/node/bin'),
-    'Node 24 is missing',
-  ],
 };
 for (const [situation, [change, reason]] of Object.entries(CHANGES))
   test(`the install step runs npm ci and says why when ${situation}`, async () => {
@@ -109,12 +103,6 @@ for (const [situation, [change, reason]] of Object.entries(CHANGES))
     const stderr = `Installing the packages with npm ci, because ${reason}.\nadded\n`;
     assert.deepEqual(await clone.run(), { ...SILENT, stderr });
   });
-
-test('on a system Node 24, the install step does without the packaged Node', async () => {
-  using clone = aProject();
-  clone.remove('node_modules/node');
-  assert.deepEqual(await clone.run('24.0.0'), SILENT);
-});
 
 test('the install step keeps added and linked packages, and names the links when another change needs an install', async () => {
   using clone = aProject();
@@ -156,25 +144,25 @@ test('two install steps at once run npm ci only once, and a killed one does not 
   assert.match((await killed.run()).stderr, /^Installing/);
 });
 
-test('the install step fails with the way out when npm ci fails or brings no Node 24', async () => {
-  for (const [npm, message] of [
-    ['echo offline >&2; exit 1', /\noffline\nThe packages could not be installed\. .* again\.\n$/],
-    [`${INSTALLS}; rm -r node_modules/node; exit 1`, /did not bring Node 24\. .* yourself\.\n$/],
-  ] as const) {
-    using clone = aProject(npm);
-    clone.remove('node_modules');
-    const { status, stderr } = await clone.run();
-    assert.match(stderr, message);
-    assert.equal(status, 1);
-  }
+test('the install step fails with the way out when npm ci fails', async () => {
+  using clone = aProject('echo offline >&2; exit 1');
+  clone.remove('node_modules');
+  const { status, stderr } = await clone.run();
+  assert.match(stderr, /\noffline\nThe packages could not be installed\. .* again\.\n$/);
+  assert.equal(status, 1);
+});
+
+test('the install step refuses an older Node even if the packages are current', async () => {
+  using clone = aProject();
+  assert.match((await clone.run('24.21.0')).stderr, /^This project needs Node 26 or later/);
 });
 
 test('the install step installs nothing on an unsupported Node or with an invalid lockfile, and says what is needed', async () => {
   using clone = aProject();
   clone.remove('node_modules');
-  for (const node of ['18.20.0', '20.18.3', '21.7.0', '22.11.0']) {
+  for (const node of ['18.20.0', '24.21.0', '25.9.0']) {
     const { status, stderr } = await clone.run(node);
-    assert.ok(stderr.startsWith(`This project needs Node ${project.engines.node}, not ${node}.`), stderr);
+    assert.ok(stderr.startsWith(`This project needs Node 26 or later, not ${node}.`), stderr);
     assert.equal(status, 1);
   }
   clone.write('package-lock.json', '<<<<<<< HEAD');

@@ -1,5 +1,5 @@
 /** Exports fast-check with a fixed seed, so that results are reproducible. SEED=N tries other cases. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SEED } from './random.ts';
 
 fc.configureGlobal({ seed: SEED });

@@ -24,7 +24,7 @@ export const exists = (path: string): Promise<boolean> =>
   new Promise((done) => access(path, (error) => done(!error)));
 
 export async function fileSystemOf(folder: string): Promise<FileSystem> {
-  // Early releases of Node 24 report only bsize, which equals frsize on most file systems.
+  // Node 26.0 reports only bsize, which equals frsize on most file systems.
   const { bsize, frsize = bsize, blocks, bfree, bavail } = await statfs(folder);
   return { size: (blocks - bfree + bavail) * frsize, free: bavail * frsize };
 }

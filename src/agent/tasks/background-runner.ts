@@ -4,8 +4,7 @@
  */
 
 export type Result<Value> =
-  | { readonly ok: true; readonly value: Value }
-  | { readonly ok: false; readonly error: unknown };
+  { readonly ok: true; readonly value: Value } | { readonly ok: false; readonly error: unknown };
 
 export class Background<Value = void> {
   #running: AbortController | undefined;

@@ -138,7 +138,7 @@ test('after random faults of the members, the bucket and the clock, a restore re
   const event = fc.constantFrom(...(Object.keys(EVENTS) as (keyof typeof EVENTS)[]));
   const events = fc.array(fc.tuple(event, fc.nat(5)), { minLength: 5, maxLength: 30, size: 'max' });
   await fc.assert(
-    fc.asyncProperty(events, async (all) => {
+    fc.property(events, async (all) => {
       await using bench = await ArchiveBench.create();
       const scenario = new Scenario(bench);
       for (const [name, much] of all) {

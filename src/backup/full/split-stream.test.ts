@@ -6,7 +6,7 @@ import { splitStream } from './split-stream.ts';
 
 test('splitting a backup stream into chunks loses no byte and fills every chunk but the last, however the input is divided', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.uint8Array({ maxLength: 20 }), { maxLength: 20 }),
       fc.integer({ min: 1, max: 50 }),
       async (chunks, size) => {

@@ -4,7 +4,6 @@
  */
 import type { ChangeKind } from '../../api/history.ts';
 import { shownTable } from '../../mysql/sql/catalog.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { isSelected, type Query, type RowChange, rowChangeKey } from './query.ts';
 
 /** A foreign key's action: the change `cause` of the parent makes the change `effect` in the child. */
@@ -27,7 +26,7 @@ export const mayMissCascades = ({ database, tables, kinds, columns }: Query): bo
  * selects anyway. A delete that sets a column to NULL counts as a delete and as an update.
  */
 export function cascadingChanges(query: Query, cascades: readonly Cascade[]): RowChange[] {
-  const byEffect = groupBy(cascades, ({ effect }) => rowChangeKey(effect));
+  const byEffect = Map.groupBy(cascades, ({ effect }) => rowChangeKey(effect));
   const causesOf = (effects: readonly RowChange[]): RowChange[] => {
     const found = new Map<string, RowChange>();
     const keys = new Set(effects.map(rowChangeKey));
@@ -51,7 +50,9 @@ export function cascadingChanges(query: Query, cascades: readonly Cascade[]): Ro
 
 /** Returns the note that tells the user why the list has changes of other tables. */
 export function noteOnParents(changes: readonly RowChange[]): string {
-  const byTable = groupBy(changes, ({ database, table }) => shownTable({ schema: database, name: table }));
+  const byTable = Map.groupBy(changes, ({ database, table }) =>
+    shownTable({ schema: database, name: table }),
+  );
   const parents = [...byTable].map(
     ([table, own]) => `${[...new Set(own.map(({ kind }) => `${kind}s`))].sort().join(' and ')} of ${table}`,
   );

@@ -13,9 +13,9 @@ test("a Job's failure has the reason StoreRefused only when the store refused, n
   assert.equal(failureOf('a word', 'BackupFailed').failed.message, 'a word');
 });
 
-test("a Job's outcome is truncated to fit into the 4,096 bytes of a termination message", () => {
+test("a Job's outcome is truncated to fit into the 4,096 bytes of a termination message", async () => {
   const words = fc.string({ unit: 'binary', maxLength: 10_000, size: 'max' });
-  fc.assert(
+  await fc.assert(
     fc.property(words, (message) => {
       const text = formatTerminationMessage(failureOf(message, 'RestoreFailed'));
       assert.ok(Buffer.byteLength(text) <= 4_096);

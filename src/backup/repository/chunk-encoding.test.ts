@@ -23,7 +23,7 @@ async function stored(plain: Uint8Array, key: typeof KEY | undefined) {
 
 test('a backup chunk decodes to its original bytes, encrypted or not, however the download is divided', async () => {
   await fc.assert(
-    fc.asyncProperty(contents, keys, fc.integer({ min: 1, max: 100 }), async (plain, key, size) => {
+    fc.property(contents, keys, fc.integer({ min: 1, max: 100 }), async (plain, key, size) => {
       const { bytes, expected } = await stored(plain, key);
       assert.deepEqual(await buffer(decodeChunk(chunksOf(bytes, size), expected, key)), Buffer.from(plain));
     }),
@@ -36,7 +36,7 @@ test('decoding a backup chunk fails if the stored object was altered, truncated 
   for (const key of [undefined, KEY]) {
     const { bytes, expected } = await stored(plain, key);
     await fc.assert(
-      fc.asyncProperty(fc.nat(bytes.length - 1), async (at) => {
+      fc.property(fc.nat(bytes.length - 1), async (at) => {
         const flipped = Buffer.from(bytes);
         flipped[at] = (flipped[at] ?? 0) ^ 1;
         for (const damaged of [flipped, bytes.subarray(0, at), Buffer.concat([bytes, bytes.subarray(at)])])

@@ -52,13 +52,13 @@ test('a backup manifest in a newer format is refused with the advice to upgrade 
   assert.throws(() => parseManifest(name, '{"format": 2}'), /has format 2, .*: upgrade the operator/);
 });
 
-test('the name of a backup tells when it was started, and names sort by it', () => {
+test('the name of a backup tells when it was started, and names sort by it', async () => {
   const seconds = fc.date({
     min: new Date('2000-01-01'),
     max: new Date('9999-12-31'),
     noInvalidDate: true,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(seconds, seconds, (one, other) => {
       const whole = (date: Date) => Math.floor(date.getTime() / 1_000) * 1_000;
       assert.equal(startOf(newName(one))?.getTime(), whole(one));

@@ -20,8 +20,8 @@ test('a retention policy is a number of days, weeks or months', () => {
     );
 });
 
-test('retention keeps exactly the backups that are needed to restore to any time in the retention window', () => {
-  fc.assert(
+test('retention keeps exactly the backups that are needed to restore to any time in the retention window', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(20)), fc.nat(20), (times, start) => {
       const backups = backupsAt(times);
       const gone = new Set(expired(backups, new Date(start)));
@@ -38,8 +38,8 @@ test('retention keeps exactly the backups that are needed to restore to any time
   );
 });
 
-test('the newest backup never expires, however old it is', () => {
-  fc.assert(
+test('the newest backup never expires, however old it is', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(20), { minLength: 1 }), (times) => {
       const backups = backupsAt(times);
       const gone = expired(backups, NOW);

@@ -18,7 +18,7 @@ const runs = fc.array(fc.record({ start: fc.nat(200), hours: fc.nat(24) }), { ma
 
 test('a restore finds the newest backup that ended by the target time, even when backup runs overlap', async () => {
   await fc.assert(
-    fc.asyncProperty(runs, fc.option(fc.nat(230), { nil: undefined }), async (all, hour) => {
+    fc.property(runs, fc.option(fc.nat(230), { nil: undefined }), async (all, hour) => {
       const until = hour === undefined ? Number.POSITIVE_INFINITY : hour * HOUR;
       const found = await newestBefore({ until: until * 1_000 }, all, async (run) => run);
       const best = all

@@ -1,6 +1,5 @@
 /** Works out which tables may differ when changes are left out of a replay. This file does no I/O. */
 import { quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
-import { groupBy } from '../../util/group-by.ts';
 
 /** A foreign key whose action changes the child. */
 export interface Cascade {
@@ -27,7 +26,7 @@ export const parseCascades = (text: string): Cascade[] =>
  * because a later transaction can cascade from a row that differs.
  */
 export function reachedTables(tables: readonly TableName[], cascades: readonly Cascade[]): TableName[] {
-  const byParent = groupBy(cascades, ({ parent }) => quoteTable(parent));
+  const byParent = Map.groupBy(cascades, ({ parent }) => quoteTable(parent));
   const reached = new Map(tables.map((table) => [quoteTable(table), table]));
   // The loop also visits the keys that it adds, and each only once, so it ends on a cycle too.
   for (const key of reached.keys())

@@ -189,9 +189,9 @@ const skewed = fc.array(fc.tuple(fc.nat(40), fc.integer({ min: -9, max: 9 })), {
 const options = { numRuns: 500 };
 
 describe('a point-in-time restore', () => {
-  test('a point-in-time restore has all commits acknowledged by the target time and none later, or reports a time that it can reach', () => {
+  test('a point-in-time restore has all commits acknowledged by the target time and none later, or reports a time that it can reach', async () => {
     const ends = { cut: 0, last: 0, gap: 0, late: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(worlds({ skews: exact, lost: 1 }), fc.nat(40_000), (world, later) => {
         const moment = world.made + later / 1_000;
         const { chain, commits } = restored(world, { until: micros(moment) });
@@ -209,10 +209,10 @@ describe('a point-in-time restore', () => {
     assert.ok(Math.min(ends.cut, ends.last, ends.gap) > 50 && ends.late === 0, JSON.stringify(ends));
   });
 
-  test('a point-in-time restore yields a consistent state even when the clocks of the primaries are wrong', () => {
+  test('a point-in-time restore yields a consistent state even when the clocks of the primaries are wrong', async () => {
     let cut = 0;
     let late = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(
         worlds({ skews: skewed, lost: 0 }),
         fc.oneof(fc.nat(5_000), fc.nat(40_000)),
@@ -229,8 +229,8 @@ describe('a point-in-time restore', () => {
     assert.ok(cut > 50 && late > 0, `${cut} ${late}`);
   });
 
-  test('a restore to the latest state has every archived transaction as long as no binlog segment is lost', () => {
-    fc.assert(
+  test('a restore to the latest state has every archived transaction as long as no binlog segment is lost', async () => {
+    await fc.assert(
       fc.property(worlds({ skews: skewed, lost: 0 }), (world) => {
         const { chain, commits } = restored(world, { until: Number.POSITIVE_INFINITY });
         assert.equal(chain.end.is, 'last');
@@ -242,9 +242,9 @@ describe('a point-in-time restore', () => {
   });
 });
 
-test('a restore to before a transaction has every commit that was acknowledged before it began, even with wrong clocks', () => {
+test('a restore to before a transaction has every commit that was acknowledged before it began, even with wrong clocks', async () => {
   let cut = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(worlds({ skews: skewed, lost: 1 }), fc.nat(39), (world, index) => {
       const unwanted = world.commits[index];
       if (!unwanted || contains(parseGtidSet(world.base.gtidExecuted), setOf([unwanted.number]))) return;

@@ -134,9 +134,9 @@ const disruptive = (actions: readonly Action[]) =>
   actions.filter((action) => ['bootstrap', 'rebuild', 'leave', 'setPrimary', 'delete'].includes(action.do));
 
 describe('a decision about any cluster', () => {
-  test('a reconcile disrupts at most one member at a time, unless the group has lost its quorum', () => {
+  test('a reconcile disrupts at most one member at a time, unless the group has lost its quorum', async () => {
     // A group that has lost its quorum for good is stopped on all of its members at once.
-    always((cluster) => {
+    await always((cluster) => {
       const { facts, decision } = cluster.decide();
       const found = disruptive(decision.actions);
       const lowered = (writtenSet(decision)?.spec?.replicas ?? facts.replicas) < facts.replicas;
@@ -146,10 +146,10 @@ describe('a decision about any cluster', () => {
     });
   });
 
-  test('a reconcile never bootstraps a group while an unresponsive member may have more transactions', () => {
+  test('a reconcile never bootstraps a group while an unresponsive member may have more transactions', async () => {
     // A bootstrap also requires that no other group may be running, and that status.bootstrap already names
     // the member.
-    always((cluster) => {
+    await always((cluster) => {
       const { facts, decision } = cluster.decide();
       const record = facts.observed.mysql.status?.bootstrap;
       for (const { member, data } of of(decision.actions, 'bootstrap')) {
@@ -165,8 +165,8 @@ describe('a decision about any cluster', () => {
     });
   });
 
-  test("a member is told to leave only if there is no quorum, it is outside the majority's group, or a scale-down removes it", () => {
-    always((cluster) => {
+  test("a member is told to leave only if there is no quorum, it is outside the majority's group, or a scale-down removes it", async () => {
+    await always((cluster) => {
       const { facts, decision } = cluster.decide();
       for (const { member } of of(decision.actions, 'leave')) {
         const leaver = facts.memberViews.find(({ name }) => name === member.name);
@@ -177,8 +177,8 @@ describe('a decision about any cluster', () => {
     });
   });
 
-  test('a reconcile deletes the pod of an ONLINE or RECOVERING member only while all members are healthy, apart from those that a scale-down removes', () => {
-    always((cluster) => {
+  test('a reconcile deletes the pod of an ONLINE or RECOVERING member only while all members are healthy, apart from those that a scale-down removes', async () => {
+    await always((cluster) => {
       const { facts, decision } = cluster.decide();
       for (const { target } of of(decision.actions, 'delete')) {
         const doomed = facts.memberViews.find(({ name }) => name === target.name);
@@ -190,8 +190,8 @@ describe('a decision about any cluster', () => {
     });
   });
 
-  test('only healthy members are chosen as primary or clone donor, and no joining member is its own seed', () => {
-    always((cluster) => {
+  test('only healthy members are chosen as primary or clone donor, and no joining member is its own seed', async () => {
+    await always((cluster) => {
       const { facts, decision } = cluster.decide();
       const steady = new Set(facts.memberViews.filter((one) => one.steady).map(({ name }) => name));
       for (const { target } of of(decision.actions, 'setPrimary')) assert.ok(steady.has(target.name));
@@ -202,9 +202,9 @@ describe('a decision about any cluster', () => {
     });
   });
 
-  test("a reconcile never lowers the StatefulSet's replicas while no group runs, unless it hibernates or no data exists yet", () => {
+  test("a reconcile never lowers the StatefulSet's replicas while no group runs, unless it hibernates or no data exists yet", async () => {
     // No data exists yet if no group was ever bootstrapped and no volume claim is left from earlier.
-    always((cluster) => {
+    await always((cluster) => {
       const { facts, decision } = cluster.decide();
       const replicas = writtenSet(decision)?.spec?.replicas ?? facts.replicas;
       if (replicas >= facts.replicas || facts.size === 0 || facts.group) return;
@@ -215,8 +215,8 @@ describe('a decision about any cluster', () => {
     });
   });
 
-  test('a reconcile labels at most one pod as primary, and the next reconcile has no label left to change', () => {
-    always((cluster) => {
+  test('a reconcile labels at most one pod as primary, and the next reconcile has no label left to change', async () => {
+    await always((cluster) => {
       const { facts, decision } = cluster.decide();
       const pods = new Map(
         facts.memberViews.flatMap(({ name, pod }) =>
@@ -243,8 +243,8 @@ describe('a decision about any cluster', () => {
     });
   });
 
-  test('the same observations always give the same decision, and deciding does not mutate them', () => {
-    always((cluster) => {
+  test('the same observations always give the same decision, and deciding does not mutate them', async () => {
+    await always((cluster) => {
       const observed = deepFreeze(cluster.observed());
       const decideOnce = (what: Observed) => decide(factsOf(what), settings);
       assert.deepEqual(decideOnce(observed), decideOnce(structuredClone(observed)));
@@ -260,8 +260,8 @@ describe('a decision about any cluster', () => {
     return value;
   }
 
-  test('the status message for any random cluster is a well-formed sentence, without "undefined" or "NaN"', () => {
-    always((cluster) => {
+  test('the status message for any random cluster is a well-formed sentence, without "undefined" or "NaN"', async () => {
+    await always((cluster) => {
       const { message } = cluster.decide().decision;
       assert.match(message, /^[A-Za-z0-9].*[.!]$/s);
       assert.doesNotMatch(message, /undefined|NaN|\[object|\s{2}/);

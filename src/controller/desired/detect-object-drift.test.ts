@@ -107,7 +107,9 @@ describe('a live object that has drifted', () => {
 });
 
 describe('any object', () => {
-  test('drift detection finds no difference between any JSON value and a copy of it', () => {
-    fc.assert(fc.property(fc.jsonValue(), (value) => assert.ok(isSubsetOf(value, structuredClone(value)))));
+  test('drift detection finds no difference between any JSON value and a copy of it', async () => {
+    await fc.assert(
+      fc.property(fc.jsonValue(), (value) => assert.ok(isSubsetOf(value, structuredClone(value)))),
+    );
   });
 });

@@ -22,8 +22,7 @@ import type { SeenSource } from './sources.ts';
  * accounts and the wanted users that were compared.
  */
 export type ReviewedAccounts =
-  | (AccountsReview & { readonly checksum: string })
-  | { readonly failure: string };
+  (AccountsReview & { readonly checksum: string }) | { readonly failure: string };
 
 export interface Operator {
   readonly startedAt: Date;

@@ -2,6 +2,7 @@
  * Builds the objects of a MysqlSource: the ConfigMap that stores its position in the binary log, the
  * ServiceAccount, Role and RoleBinding with which its pod updates that ConfigMap, and its Deployment.
  */
+
 import type { Deployment } from 'kubernetes-types/apps/v1.d.ts';
 import type { Affinity, ConfigMap, Container, PodSpec, ServiceAccount } from 'kubernetes-types/core/v1.d.ts';
 import type { ObjectMeta } from 'kubernetes-types/meta/v1.d.ts';
@@ -35,6 +36,7 @@ import {
   sourceSelector,
 } from '../../api/source.ts';
 import { LOST_POSITION } from '../../api/source-record.ts';
+import { BUFFER_COLLECTION_FLAGS } from '../../util/collect-buffers.ts';
 import { inheritedAnnotations, inheritedLabels } from '../desired/job-affinity-and-metadata.ts';
 import { quotaLimits } from '../desired/limits-for-resource-quota.ts';
 import { leavingLostNodes } from '../desired/lost-node-tolerations.ts';
@@ -63,8 +65,7 @@ export interface SourceContext {
 export const SOURCE_NODE_FLAGS: readonly string[] = [
   '--min-semi-space-size=4',
   '--max-semi-space-size=4',
-  '--scavenger-max-new-space-capacity-mb=1',
-  '--no-concurrent-array-buffer-sweeping',
+  ...BUFFER_COLLECTION_FLAGS,
   '--max-old-space-size=256',
   '--v8-pool-size=1',
 ];

@@ -172,17 +172,17 @@ const sessions = fc.record({
   backslashEscapes: fc.boolean(),
 });
 
-test('SQL strings and comments never affect how a binlog history search describes a binlog statement, and do not leak into the description of a truncated statement', () => {
-  fc.assert(
+test('SQL strings and comments never affect how a binlog history search describes a binlog statement, and do not leak into the description of a truncated statement', async () => {
+  await fc.assert(
     fc.property(
       fc.constantFrom(...TEMPLATES),
       sessions,
-      fc.infiniteStream(values),
+      fc.iterator(values, { minLength: Number.POSITIVE_INFINITY }),
       fc.nat(),
       (template, session, stream, cut) => {
         const quote = session.ansiQuotes || cut % 2 === 0 ? "'" : '"';
         const text = template.replace(/[?~]/g, (place) => {
-          const value: string = stream.next().value;
+          const value = stream.next().value ?? assert.fail('the values have ended');
           if (place === '~')
             return cut % 3 === 0
               ? `-- ${value.replaceAll('\n', '')}\n`

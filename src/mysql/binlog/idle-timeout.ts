@@ -3,6 +3,7 @@
  * alone would wait for hours.
  */
 import type { Duplex } from 'node:stream';
+import { countReadBytes } from '../../util/collect-buffers.ts';
 
 /**
  * Yields the chunks that arrive on the socket, and destroys the socket if a read waits longer than
@@ -15,6 +16,7 @@ export async function* readWithIdleTimeout(socket: Duplex, timeoutMs: number): A
     const timer = setTimeout(giveUp, timeoutMs);
     const { done, value } = await chunks.next().finally(() => clearTimeout(timer));
     if (done) return;
+    countReadBytes(value.length);
     yield value;
   }
 }

@@ -30,7 +30,7 @@ const read = (bytes: Buffer, size: number): Promise<Buffer> => buffer(eventsIn(c
 test('binlog events are extracted from the packets of a dump response, however the stream is divided', async () => {
   const event = fc.uint8Array({ minLength: 1, maxLength: 60 });
   await fc.assert(
-    fc.asyncProperty(fc.array(event), fc.integer({ min: 1, max: 200 }), async (events, size) => {
+    fc.property(fc.array(event), fc.integer({ min: 1, max: 200 }), async (events, size) => {
       const answers = Buffer.concat([...events.map(answerOf), END]);
       assert.deepEqual(await read(answers, size), Buffer.concat(events));
     }),

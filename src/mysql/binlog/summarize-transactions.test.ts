@@ -81,7 +81,7 @@ test('summarizing a binlog file fails when the file ends in the middle of a tran
 
 test('summarizing a binlog fails on any damaged byte of a transaction, with an error that quotes no data', () =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.integer({ min: fileOf().length, max: FILE.length - 1 }),
       fc.integer({ min: 1, max: 255 }),
       (at, bits) => {

@@ -1,5 +1,4 @@
 /** Reads a server's tables, columns and keys from information_schema, for checksums, copies and exports. */
-import { groupBy } from '../../util/group-by.ts';
 import { QUERY_TIMEOUT_MS, type Queryable } from './queryable.ts';
 import { quoteBytes, quoteName, quoteText, shownName } from './quote.ts';
 
@@ -92,7 +91,7 @@ export async function listColumns(
       WHERE TABLE_TYPE = 'BASE TABLE' AND TABLE_SCHEMA ${chosen} ${named} ORDER BY 1, 2, ORDINAL_POSITION`,
     QUERY_TIMEOUT_MS,
   );
-  return [...groupBy(rows, (row) => JSON.stringify(row.slice(0, 2))).values()].map((own) => ({
+  return [...Map.groupBy(rows, (row) => JSON.stringify(row.slice(0, 2))).values()].map((own) => ({
     schema: own[0]?.[0] ?? '',
     name: own[0]?.[1] ?? '',
     columns: own.map((row) => columnOf(row.slice(2))),
@@ -117,7 +116,7 @@ export async function describeTables(
       `SELECT ${withoutNulls(fields)}, TABLE_NAME FROM information_schema.${view} WHERE TABLE_SCHEMA = ${quoteText(schema)} AND TABLE_NAME IN (${names.map(quoteText)}) ${rest}`,
       QUERY_TIMEOUT_MS,
     );
-    return groupBy(rows, (row) => (names.length === 1 ? names[0] : row.at(-1)) ?? '');
+    return Map.groupBy(rows, (row) => (names.length === 1 ? names[0] : row.at(-1)) ?? '');
   };
   const found = await readByTable(
     'ENGINE, TABLE_ROWS, DATA_LENGTH',
@@ -171,7 +170,7 @@ const isUnfitAsBound = ({ type, collation }: Column): boolean =>
   type === 'enum' || type === 'set' || collation === 'tis620_thai_ci';
 
 function keyOf(parts: readonly Fields[], columns: readonly Column[]): Table['key'] {
-  for (const [index, own] of groupBy(parts, ([name]) => name ?? '')) {
+  for (const [index, own] of Map.groupBy(parts, ([name]) => name ?? '')) {
     const fit: Column[] = [];
     for (const [, name, prefix, order, nullable] of own) {
       const column = columns.find((one) => one.name === name);

@@ -2,7 +2,6 @@
 import type { History, HistoryEntry } from '../../api/history.ts';
 import { formatGtidSet, parseGtidSet } from '../../mysql/gtid.ts';
 import { countWithNoun } from '../../util/count-with-noun.ts';
-import { groupBy } from '../../util/group-by.ts';
 
 const MAX_SESSIONS = 5;
 
@@ -16,7 +15,7 @@ export const gtidSetOf = (transactions: readonly HistoryEntry[]): string =>
 export function listGtidSets({ transactions, isTruncated }: History): string[] {
   const usable = transactions.filter(({ isAmbiguous }) => !isAmbiguous);
   if (usable.length < 2) return [];
-  const bySession = groupBy(usable, ({ session }) => session);
+  const bySession = Map.groupBy(usable, ({ session }) => session);
   const migrating = [...bySession].filter(
     ([session, own]) =>
       session !== undefined && bySession.size > 1 && own.some(({ changes }) => changes[0]?.kind === 'ddl'),

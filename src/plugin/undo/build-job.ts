@@ -26,8 +26,7 @@ const LOG_VOLUME_BYTES = 4 * GIB;
 
 /** How a Job gets the old rows. `why` is a clause for the plan. */
 export type JobWork =
-  | { readonly job: 'log'; readonly volumeBytes?: number }
-  | { readonly job: 'restore'; readonly why: string };
+  { readonly job: 'log'; readonly volumeBytes?: number } | { readonly job: 'restore'; readonly why: string };
 
 /** Returns the same name whenever a command is repeated. It has at most 56 characters. */
 export const undoName = ({ metadata }: Mysql, request: UndoRequest): string =>

@@ -16,13 +16,13 @@ function granted(queue: Queue<Waiter>, now: number) {
   return all;
 }
 
-test("the pooler's queue never grants more connections than the pool or an account allows, and eventually serves every client", () => {
+test("the pooler's queue never grants more connections than the pool or an account allows, and eventually serves every client", async () => {
   const step = fc.tuple(
     fc.constantFrom('a', 'b', 'limited'),
     fc.constantFrom<ConnectionPurpose>('kill', 'login', 'control', 'any'),
     fc.option(fc.nat(), { freq: 2 }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 7 }),
       fc.array(step, { maxLength: 60, size: 'max' }),

@@ -86,9 +86,9 @@ function orRefused(parse: () => unknown): void {
   }
 }
 
-test('MySQL greeting, login and change-user packets survive encoding and parsing', () => {
-  fc.assert(
-    fc.property(login, proof, (...sent) => {
+test('MySQL greeting, login and change-user packets survive encoding and parsing', async () => {
+  await fc.assert(
+    fc.property(fc.tuple(login, proof), (sent) => {
       const expected = sent.map((one) => ({ ...one }));
       assert.deepEqual(parseLogin(loginPayload(...sent), SUPPORTED), expected);
       assert.deepEqual(parseChangeUser(changeUserPayload(...sent), LOGIN), expected);
@@ -97,7 +97,7 @@ test('MySQL greeting, login and change-user packets survive encoding and parsing
   assert.deepEqual(parseGreeting(greetingPayload(GREETING)), GREETING);
 });
 
-test("the pooler's packet parsers either parse arbitrary bytes or throw a ProtocolError", () => {
+test("the pooler's packet parsers either parse arbitrary bytes or throw a ProtocolError", async () => {
   const valid = fc.oneof(
     fc.tuple(login, proof).map((sent) => loginPayload(...sent)),
     fc.tuple(login, proof).map((sent) => changeUserPayload(...sent)),
@@ -107,7 +107,7 @@ test("the pooler's packet parsers either parse arbitrary bytes or throw a Protoc
       raw('\x03\x01\x01\x00\x01\xfd\x00\x01n\x01vSELECT 1'),
     ),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(bytes(80), damaged(valid)), fc.nat(40), (payload, parameters) => {
       for (const parse of [parseGreeting, parseAuthSwitch, parseOk, parseEof, parseError, parseRow])
         orRefused(() => parse(payload));
@@ -188,8 +188,8 @@ function fed(parser: ResponseStreamParser, sent: Buffer, sizes: readonly number[
 
 const sizes = fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1, maxLength: 5 });
 
-test("the pooler forwards a server's response unchanged and detects its exact end, however the stream is divided", () => {
-  fc.assert(
+test("the pooler forwards a server's response unchanged and detects its exact end, however the stream is divided", async () => {
+  await fc.assert(
     fc.property(response, sizes, bytes(9), ({ hasEof, fails, sent }, sizes, next) => {
       const parser = new ResponseStreamParser('result', hasEof ? 0 : CLIENT.DEPRECATE_EOF, {});
       const { passed, unread } = fed(parser, Buffer.concat([sent, next]), sizes);
@@ -202,9 +202,9 @@ test("the pooler forwards a server's response unchanged and detects its exact en
   );
 });
 
-test("the pooler's response parser throws nothing but a ProtocolError on a damaged response", () => {
+test("the pooler's response parser throws nothing but a ProtocolError on a damaged response", async () => {
   const shape = fc.constantFrom<ResponseKind>('result', 'rows', 'prepared', 'text');
-  fc.assert(
+  await fc.assert(
     fc.property(damaged(response.map(({ sent }) => sent)), shape, sizes, (sent, shape, sizes) => {
       for (const capabilities of [0, SUPPORTED])
         orRefused(() => fed(new ResponseStreamParser(shape, capabilities, {}), sent, sizes));

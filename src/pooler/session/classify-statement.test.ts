@@ -109,7 +109,7 @@ test('the pooler treats a query as ending the transaction only if it is just a C
   assert.deepEqual(ends, [true, true, false, false]);
 });
 
-test('the pooler classifies a query the same way however it is divided into chunks', () => {
+test('the pooler classifies a query the same way however it is divided into chunks', async () => {
   const part = fc.constantFrom(
     ...'\'"`\\\n #;,-*/\x95',
     ...['/*', '*/', '-- ', '/*!', '/*!99999', '/*!080000 ', '(1,2),'.repeat(5), 'KILL 1', 'CALL '],
@@ -122,7 +122,7 @@ test('the pooler classifies a query the same way however it is divided into chun
     version: fc.constant(80_400),
   });
   const parts = fc.array(part, { minLength: 1, maxLength: 20, size: 'max' });
-  fc.assert(
+  await fc.assert(
     fc.property(parts, dialects, fc.integer({ min: 1, max: 9 }), (all, dialect, size) => {
       const sql = all.join('');
       const reader = new QueryReader(dialect);

@@ -9,8 +9,7 @@ import { sourceSubject } from '../../api/source.ts';
  *   Its `namespace` is the adapter's.
  */
 export type ScanJob =
-  | { readonly kind: 'scanTenants' }
-  | { readonly kind: 'scanMissedEvents'; readonly namespace: string };
+  { readonly kind: 'scanTenants' } | { readonly kind: 'scanMissedEvents'; readonly namespace: string };
 
 export type QueueJob =
   | { readonly kind: 'reconcile'; readonly ref: MysqlRef }

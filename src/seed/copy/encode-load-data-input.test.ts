@@ -38,7 +38,7 @@ function convert(rows: (Uint8Array | null)[][], size: number, recoder?: MakeReco
   return { text: Buffer.concat(pieces).toString('latin1'), driver: Buffer.concat(passed), rows: file.rows };
 }
 
-test("a migration copy converts the source's result rows to escaped LOAD DATA input without passing them to the MySQL driver, however the response is chunked", () => {
+test("a migration copy converts the source's result rows to escaped LOAD DATA input without passing them to the MySQL driver, however the response is chunked", async () => {
   const value = fc.option(fc.uint8Array({ maxLength: 300, size: 'max' }));
   const field = (bytes: Uint8Array | null) =>
     bytes
@@ -46,7 +46,7 @@ test("a migration copy converts the source's result rows to escaped LOAD DATA in
           .toString('latin1')
           .replace(/[\\\t\n]/g, '\\$&')
       : '\\N';
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(value, value), { maxLength: 4 }),
       fc.integer({ min: 1, max: 400 }),

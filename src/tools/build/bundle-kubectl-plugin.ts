@@ -22,7 +22,7 @@ export async function pluginPackage(root: string, version: string): Promise<Plug
     bundle: true,
     minify: true,
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     format: 'cjs',
     // The nearest package.json decides whether a file without an extension is CommonJS or an ES module, which
     // has no `require`. This wrapper lets the bundle run as either.
@@ -41,7 +41,7 @@ export async function pluginPackage(root: string, version: string): Promise<Plug
     // This sets the module type of the executable, which has no file extension.
     type: 'commonjs',
     bin: { [PROGRAM]: PROGRAM },
-    engines: { node: '>=20.12' },
+    engines: { node: '>=26' },
   };
   return {
     program: Buffer.concat(outputFiles.map(({ contents }) => contents)),

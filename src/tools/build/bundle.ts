@@ -74,7 +74,7 @@ const common = {
   bundle: true,
   minify: true,
   platform: 'node',
-  target: 'node24',
+  target: 'node26',
   format: 'cjs',
   // Turn import() into require(), so that Node does not have to start its ES module loader.
   supported: { 'dynamic-import': false },

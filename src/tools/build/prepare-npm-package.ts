@@ -19,27 +19,24 @@ async function main(): Promise<void> {
   const root = join(import.meta.dirname, '../../..');
   const outdir = join(root, 'dist/package');
   rmSync(outdir, { recursive: true, force: true });
-  const common = {
-    absWorkingDir: root,
-    outdir,
-    bundle: true,
-    packages: 'external',
-    platform: 'node',
-    format: 'esm',
-    logLevel: 'warning',
-  } as const;
   const programs = {
+    'mysql-operator': 'src/dev/local/cli-launcher.ts',
     local: 'src/dev/local/main.ts',
     ...Object.fromEntries(PROGRAMS.map((name) => [name, `functions/${name}/main.ts`])),
   };
   const [plugin] = await Promise.all([
     pluginPackage(root, project.version),
     build({
-      ...common,
-      target: 'node20',
-      entryPoints: { 'mysql-operator': 'src/dev/local/cli-launcher.ts' },
+      absWorkingDir: root,
+      entryPoints: programs,
+      outdir,
+      bundle: true,
+      packages: 'external',
+      platform: 'node',
+      target: 'node26',
+      format: 'esm',
+      logLevel: 'warning',
     }),
-    build({ ...common, target: 'node24', entryPoints: programs }),
   ]);
   writeFileSync(join(outdir, `${PROGRAM}.cjs`), plugin.program, { mode: 0o755 });
   // Put the scripts and other assets beside the bundles, which read them from their own folder.

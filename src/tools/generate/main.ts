@@ -44,7 +44,6 @@ function toJsonSchema(node: unknown): unknown {
 const types = (schema: SchemaNode | undefined, title: string): Promise<string> =>
   compile(toJsonSchema(schema) as JSONSchema, title, {
     bannerComment: '',
-    format: false,
     ignoreMinAndMaxItems: true,
   });
 

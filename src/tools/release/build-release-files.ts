@@ -6,8 +6,8 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
+import { bundle } from '../build/bundle.ts';
 import { PROGRAM, pluginPackage } from '../build/bundle-kubectl-plugin.ts';
-import { bundleWithCodeCaches } from '../build/bundle-with-code-caches.ts';
 import { tarball } from '../build/tarball.ts';
 import { referenceProblem } from '../build/validate-image-reference.ts';
 import { Misused } from '../script-cli-runner.ts';
@@ -62,7 +62,7 @@ export async function release(options: ReleaseOptions): Promise<Released> {
   const crd = rendered('crds');
   const monitoring = rendered('knative/monitoring');
   const policy = rendered('knative/policy');
-  const bundles = await bundleWithCodeCaches(root, programs);
+  const bundles = await bundle(root, programs);
   const tag = `${options.image}:${version}`;
   const archive = await buildMultiArchImage(options.platformFor, programs, tag);
   // The tag is only for readability, because the image is pulled by its digest.

@@ -1,14 +1,11 @@
-/**
- * Downloads the base image with skopeo, and the Node binary from the npm package that the project itself runs
- * on.
- */
+/** Downloads the base image with skopeo, and the Node binary from npm. */
 import { execFile } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import project from '../../../package.json' with { type: 'json' };
 import { Misused } from '../script-cli-runner.ts';
 import type { Architecture, Platform } from './build-multi-arch-image.ts';
+import { NODE_VERSION } from './node-version.ts';
 
 /**
  * Downloads the base image and Node for one architecture into `work`. `base` is an image name in skopeo's
@@ -32,7 +29,7 @@ export async function fetchBaseImageAndNode(
     base,
     `oci:${layout}:base`,
   ]);
-  const node = `node-linux-${architecture === 'amd64' ? 'x64' : architecture}@${project.optionalDependencies.node}`;
+  const node = `node-linux-${architecture === 'amd64' ? 'x64' : architecture}@${NODE_VERSION}`;
   const packed = await run('npm', ['pack', '--silent', `--pack-destination=${folder}`, node]);
   await run('tar', ['-xzf', join(folder, packed.trim()), '-C', folder, 'package/bin/node']);
   return { base: layout, node: readFileSync(join(folder, 'package/bin/node')) };

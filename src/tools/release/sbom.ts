@@ -11,7 +11,7 @@ import { Bom, Component } from '@cyclonedx/cyclonedx-library/Models';
 import { JSON as Json, JsonSerializer } from '@cyclonedx/cyclonedx-library/Serialize';
 import { Spec1dot6 } from '@cyclonedx/cyclonedx-library/Spec';
 import { v5 } from 'uuid';
-import project from '../../../package.json' with { type: 'json' };
+import { NODE_VERSION } from './node-version.ts';
 
 export interface SbomSource {
   readonly root: string;
@@ -73,14 +73,12 @@ const npmPackage = (root: string) => {
   };
 };
 
-const nodeItself = (): Component => {
-  const { node: version } = project.optionalDependencies;
-  return new Component(ComponentType.Platform, 'node', {
-    version,
-    purl: `pkg:generic/node@${version}`,
-    cpe: `cpe:2.3:a:nodejs:node.js:${version}:*:*:*:*:*:*:*`,
+const nodeItself = (): Component =>
+  new Component(ComponentType.Platform, 'node', {
+    version: NODE_VERSION,
+    purl: `pkg:generic/node@${NODE_VERSION}`,
+    cpe: `cpe:2.3:a:nodejs:node.js:${NODE_VERSION}:*:*:*:*:*:*:*`,
   });
-};
 
 /**
  * Returns a component for the base image of each architecture. Its Debian packages are not listed, because

@@ -6,7 +6,6 @@ import { type Column, listColumns, quoteTable, shownTable, type TableName } from
 import { QUOTED_NAME, QUOTED_TEXT } from '../../mysql/sql/lexer.ts';
 import { engineOf, itemsOf } from '../../mysql/sql/parse-show-create-table.ts';
 import { quoteName, quoteText } from '../../mysql/sql/quote.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { CannotUndo, type UndoSession } from './session.ts';
 
 export interface ShapedColumn extends Column {
@@ -143,7 +142,7 @@ async function readKeys(db: UndoSession, isThisTable: string): Promise<Pick<Tabl
       WHERE ${isThisTable} AND NON_UNIQUE = 0 ORDER BY INDEX_NAME <> 'PRIMARY', INDEX_NAME, SEQ_IN_INDEX`,
   );
   // A part of a functional index has no column.
-  const plain = [...groupBy(rows, ([index]) => index ?? '').values()].filter((parts) =>
+  const plain = [...Map.groupBy(rows, ([index]) => index ?? '').values()].filter((parts) =>
     parts.every(([, name]) => name),
   );
   const key = plain.find((parts) => parts.every(([, , , nullable]) => !nullable));
@@ -164,7 +163,7 @@ export async function readForeignKeys(db: UndoSession): Promise<ForeignKey[]> {
   );
   const idOf = (row: readonly (string | null)[]): string => JSON.stringify(row.slice(0, 2));
   const rulesById = new Map(rules.map((row) => [idOf(row), row.slice(2)]));
-  return [...groupBy(parts, idOf)].map(([id, own]) => {
+  return [...Map.groupBy(parts, idOf)].map(([id, own]) => {
     const [schema = '', keyName = '', name = '', parentSchema = '', parentName = ''] = (own[0] ?? []).map(
       String,
     );

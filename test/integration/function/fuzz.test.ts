@@ -8,7 +8,7 @@ import { describe, test } from 'node:test';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { MysqlRef } from '../../../src/api/object-names-labels-and-ports.ts';
 import { aServer, converged, notify } from './server.ts';
 
@@ -244,7 +244,7 @@ describe('the function’s server', () => {
       return converged;
     });
     const request = fc.oneof({ weight: 19, arbitrary: http }, { weight: 1, arbitrary: noise });
-    const property = fc.asyncProperty(request, async (sent) => {
+    const property = fc.property(request, async (sent) => {
       const statuses = await answersTo(server.port, sent);
       for (const status of statuses) {
         seen.set(status, (seen.get(status) ?? 0) + 1);

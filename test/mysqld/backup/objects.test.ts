@@ -59,7 +59,7 @@ test('database objects created before and after a backup are restored with their
   skip,
 }, async () => {
   const some = (tags: string) => fc.tuple(...[...tags].map(databases));
-  const roundTrip = fc.asyncProperty(some('abcd'), some('efgh'), async (before, after) => {
+  const roundTrip = fc.property(some('abcd'), some('efgh'), async (before, after) => {
     await using machine = await Machine.create();
     await using bucket = new Bucket(await serveStore(), machine);
     const source = await bucket.volume();
@@ -93,10 +93,5 @@ test('database objects created before and after a backup are restored with their
       assert.deepEqual({ [name]: restored[name] }, { [name]: wanted[name] });
   });
   // Do not shrink a failing case: a run takes too long, and the assertion already names the object.
-  const { failed, errorInstance } = await fc.check(roundTrip, {
-    numRuns: 1,
-    endOnFailure: true,
-    unbiased: true,
-  });
-  if (failed) throw errorInstance;
+  await fc.assert(roundTrip, { numRuns: 1, endOnFailure: true, plugins: [fc.unbiased()] });
 });

@@ -139,7 +139,7 @@ describe('a checksum', { skip: noMysqld || without('current names of statements'
     const wide = await table('wide');
     const row = fc.tuple(...TYPES.map(([, values]) => fc.constantFrom('NULL', ...values)));
     const rows = fc.array(row, { minLength: 1, maxLength: 4 });
-    const property = fc.asyncProperty(rows, row, fc.nat(), async (rows, others, chance) => {
+    const property = fc.property(rows, row, fc.nat(), async (rows, others, chance) => {
       const id = chance % rows.length;
       await run(
         original,

@@ -102,7 +102,8 @@ describe('the copy of a seed', { skip: noMysqld }, () => {
   });
 
   test("a migration's initial copy preserves database objects with unusual names", async () => {
-    for (const [at, { create }] of fc.sample(databases('d'), { numRuns: 2, seed: SEED }).entries())
+    const samples = await fc.sample(databases('d'), { numRuns: 2, seed: SEED });
+    for (const [at, { create }] of samples.entries())
       await onSource(
         ...create
           .filter((sql) => !/^(GRANT|CREATE (USER|ROLE))/.test(sql))

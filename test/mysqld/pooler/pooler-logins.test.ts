@@ -368,7 +368,9 @@ describe('logins through the pooler', { skip: noMysqld || without('probe', '8.0.
     };
     assert.match(await answerTo(Buffer.from([0xff, 0xff, 0xff, 1]), patient), /more than 16384 bytes/);
     assert.equal(await answerTo(Buffer.from([40, 0, 0, 1, 0])), '');
-    const random = fc.sample(fc.uint8Array({ minLength: 1, maxLength: 120, size: 'max' }), 200);
+    const random = await fc.sample(fc.uint8Array({ minLength: 1, maxLength: 120, size: 'max' }), {
+      numRuns: 200,
+    });
     const answers = await Promise.all(random.map((bytes) => answerTo(packet(1, Buffer.from(bytes)))));
     assert.deepEqual(
       answers.filter((answer) => answer[4] === '\0'),

@@ -64,7 +64,7 @@ export async function run(id: string, trace?: (line: string) => void): Promise<R
   }
   const point = new Point(text);
   if (`${name}/${kindName}` === SEQUENCE) {
-    const sequence = sequenceOf(point.number('seed'));
+    const sequence = await sequenceOf(point.number('seed'));
     return checked(id, () => incremental(sequence, trace));
   }
   const kind = kindOf(kindName);

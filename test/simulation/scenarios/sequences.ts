@@ -3,7 +3,7 @@
  * some before the previous one has converged. The result must equal that of the last spec applied from
  * scratch. The same must hold after returning to the first spec.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { agentName, configMapName } from '../../../src/api/object-names-labels-and-ports.ts';
 import { at, type JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { differences, type EndState, endState } from './mask.ts';
@@ -49,8 +49,8 @@ const stages: fc.Arbitrary<Stage[]> = fc
   .tuple(stage(AWAKE), fc.array(stage([0, ...AWAKE]), { maxLength: 2 }), stage(AWAKE))
   .map(([first, between, last]) => [first, ...between, last]);
 
-export const sequenceOf = (seed: number): readonly Stage[] =>
-  fc.sample(stages, { seed, numRuns: 1 })[0] ?? [];
+export const sequenceOf = async (seed: number): Promise<readonly Stage[]> =>
+  (await fc.sample(stages, { seed, numRuns: 1 }))[0] ?? [];
 
 /**
  * Applies a sequence of specs to one Mysql. Returns any violated invariants, and how the result differs from

@@ -4,7 +4,6 @@
  */
 import type { Cursor, RangeResult } from '../../../mysql/checksum/compare-unlocked.ts';
 import type { Survey, SurveyedTable } from '../../../mysql/checksum/survey-writes.ts';
-import { groupBy } from '../../../util/group-by.ts';
 
 /** One pass over a table, from its first range to its last. */
 export interface Scan {
@@ -39,7 +38,7 @@ const MAX_STANDSTILL_HOURS = 24;
 
 /** Adds the tables that cascades reach from these, because InnoDB does not count a cascade as a write. */
 function withChildren(keys: Set<string>, cascades: Survey['cascades']): ReadonlySet<string> {
-  const children = groupBy(cascades, ([parent]) => parent);
+  const children = Map.groupBy(cascades, ([parent]) => parent);
   // The loop also visits the keys that it adds.
   for (const key of keys) for (const [, child] of children.get(key) ?? []) keys.add(child);
   return keys;

@@ -2,6 +2,7 @@
 import type { ResourceRequirements } from 'kubernetes-types/core/v1.d.ts';
 import type { MysqlSpec } from '../../../api/mysql.ts';
 import { quantity } from '../../../kubernetes/quantity.ts';
+import { BUFFER_COLLECTION_FLAGS } from '../../../util/collect-buffers.ts';
 import { quotaLimits } from '../../desired/limits-for-resource-quota.ts';
 import { isEnoughMemory } from '../../desired/minimum-memory.ts';
 
@@ -42,10 +43,7 @@ export function nodeFlagsWithin({ limits }: ResourceRequirements): readonly stri
     // Fix the size of the young generation, or V8 shrinks and regrows it by several MiB under a steady load.
     '--min-semi-space-size=4',
     '--max-semi-space-size=4',
-    // V8 frees relayed buffers when their total reaches a multiple of this value. With the default, large
-    // rows leave tens of MiB of garbage.
-    '--scavenger-max-new-space-capacity-mb=1',
-    '--no-concurrent-array-buffer-sweeping',
+    ...BUFFER_COLLECTION_FLAGS,
     ...(limitBytes ? [`--max-old-space-size=${Math.floor(limitBytes / 2 / MIB)}`] : []),
     '--v8-pool-size=1',
   ];

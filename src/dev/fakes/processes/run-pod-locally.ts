@@ -76,11 +76,11 @@ const PROGRAMS: Readonly<Record<string, string>> = {
 };
 /**
  * Returns false for a Node flag in a container's command that must be dropped locally. `--jitless` disables
- * WebAssembly, which Node needs to run TypeScript. Node versions after 24 reject the pooler's `--scavenger-…`
- * garbage collector flag.
+ * WebAssembly, which Node needs to run TypeScript.
+ *
+ * Legacy (pods of f6f5b4c): Their poolers and sources have a `--scavenger-…` flag that Node 26 rejects.
  */
-const worksOnThisNode = (arg: string): boolean =>
-  arg !== '--jitless' && (process.versions.node.startsWith('24.') || !arg.startsWith('--scavenger-'));
+const worksOnThisNode = (arg: string): boolean => arg !== '--jitless' && !arg.startsWith('--scavenger-');
 /**
  * The memory to which a server sizes itself if its Mysql sets no limit. Three such servers fit on a laptop.
  */
@@ -344,7 +344,7 @@ export class PodProcesses implements RunningContainers {
   async #probe(container: JsonObject, running: Container): Promise<void> {
     const periodOf = (probe: string) => Number(at(container, probe, 'periodSeconds') ?? 10) * 1_000;
     const command = textsAt(container, 'readinessProbe', 'exec', 'command');
-    for (let wasReady = false; running.running; ) {
+    for (let wasReady = false; running.running;) {
       const isReady =
         command.length > 0
           ? (await this.#run(container, command).ended) === 0

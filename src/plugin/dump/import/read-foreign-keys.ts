@@ -1,6 +1,5 @@
 /** Reads the server's foreign keys, and the columns and indexes of a table that they may refer to. */
 
-import { groupBy } from '../../../util/group-by.ts';
 import type { SqlSession } from '../../client/sql-session.ts';
 import type { ForeignKey, TableShape } from './match-foreign-key.ts';
 
@@ -13,7 +12,7 @@ export async function readForeignKeys(session: Session, tables: readonly string[
     FROM information_schema.KEY_COLUMN_USAGE k JOIN information_schema.COLUMNS c USING (TABLE_SCHEMA, TABLE_NAME, COLUMN_NAME)
     WHERE k.REFERENCED_TABLE_NAME IS NOT NULL ORDER BY k.ORDINAL_POSITION`);
   const existing = new Set(tables);
-  return [...groupBy(parts, (row) => row.slice(0, 3).join('\0')).values()].map((rows) => {
+  return [...Map.groupBy(parts, (row) => row.slice(0, 3).join('\0')).values()].map((rows) => {
     const [database = '', table = '', name = '', parentDatabase = '', parent = ''] = rows[0] ?? [];
     return {
       name,
@@ -46,7 +45,7 @@ export async function readShape(session: Session, table: string): Promise<TableS
       collation,
       isVirtual: extra.includes('VIRTUAL'),
     })),
-    indexes: [...groupBy(parts, ([, , name = '']) => name).values()].map((rows) => ({
+    indexes: [...Map.groupBy(parts, ([, , name = '']) => name).values()].map((rows) => ({
       isKey: rows.every(
         ([, nonUnique, name, , , , , prefix, , nullable]) =>
           name === 'PRIMARY' || (nonUnique === '0' && prefix === 'NULL' && nullable === ''),

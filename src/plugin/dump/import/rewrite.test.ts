@@ -76,7 +76,7 @@ test('`kubectl mysql import` keeps the bytes and line number of each INSERT, wha
     gap: fc.constantFrom('', '\r\n', " -- it's;\n", "/* '\n; */", '# "\n'),
   });
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(row, { minLength: 1 }),
       fc.array(fc.nat(), { maxLength: 300, size: 'max' }),
       async (rows, cuts) => {

@@ -13,14 +13,7 @@ import { programKind } from './rewrite-routine-types-and-engines.ts';
  * as CALL can.
  */
 export type Effect =
-  | 'none'
-  | 'work'
-  | 'commit'
-  | 'rollback'
-  | 'savepoint'
-  | 'release'
-  | 'partial rollback'
-  | 'unknown';
+  'none' | 'work' | 'commit' | 'rollback' | 'savepoint' | 'release' | 'partial rollback' | 'unknown';
 
 const BEGIN = pattern`^\s*(?:BEGIN|START TRANSACTION|XA (?:START|BEGIN)|(?:COMMIT|ROLLBACK)(?: WORK)? AND CHAIN)\b`;
 /** The first match wins. */

@@ -31,7 +31,7 @@ test('the dump reader splits a long INSERT into short parts with the same rows a
   const gaps = fc.constantFrom('', '\r\n', " -- a,'b,(9),;\n", '/* ,(9), */', '#,"\n');
   const rows = fc.array(fc.tuple(fc.constantFrom(...ROWS), gaps), { minLength: 80, maxLength: 120 });
   return fc.assert(
-    fc.asyncProperty(rows, fc.integer({ min: 1, max: 60 }), async (all, size) => {
+    fc.property(rows, fc.integer({ min: 1, max: 60 }), async (all, size) => {
       const insert = HEAD + all.map(([row, gap]) => gap + row).join();
       const dump = `-- ${"it's, ".repeat(60)}\nDO 1,2; ${insert};DO 3;`;
       const chunks = (dump.match(new RegExp(`.{1,${size}}`, 'gs')) ?? []).map((text) => Buffer.from(text));

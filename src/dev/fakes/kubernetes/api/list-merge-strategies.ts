@@ -8,8 +8,7 @@ import type { Schema } from './crd-defaults-and-pruning.ts';
 import type { Kind } from './kinds.ts';
 
 export type ListType =
-  | { readonly type: 'map'; readonly keys: readonly string[] }
-  | { readonly type: 'set' | 'atomic' };
+  { readonly type: 'map'; readonly keys: readonly string[] } | { readonly type: 'set' | 'atomic' };
 
 const ATOMIC: ListType = { type: 'atomic' };
 const map = (...keys: string[]): ListType => ({ type: 'map', keys });

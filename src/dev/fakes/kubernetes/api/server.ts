@@ -44,8 +44,7 @@ export interface ServerOptions extends ResourceHandlerOptions {
 
 /** A response that replaces the API's, or `drop` to close the connection without a response. */
 export type Interception =
-  | { readonly status: number; readonly body?: JsonObject; readonly headers?: Record<string, string> }
-  | 'drop';
+  { readonly status: number; readonly body?: JsonObject; readonly headers?: Record<string, string> } | 'drop';
 
 export interface ApiServer {
   readonly url: string;
