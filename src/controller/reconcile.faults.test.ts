@@ -66,7 +66,7 @@ describe('a cluster ends as it should after', () => {
   test('a new Mysql converges to the same objects no matter at which API write the reconciler crashes', async () => {
     const expected = await undisturbed();
     let death = 0;
-    for (let reached = true; reached && death < 100; ) {
+    for (let reached = true; reached && death < 100;) {
       death += 1;
       await using stage = await aStage();
       stage.apply();

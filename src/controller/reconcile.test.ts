@@ -203,7 +203,7 @@ describe('a StatefulSet that is deleted with --cascade=orphan', () => {
     const uids = () => [0, 1, 2].map((ordinal) => stage.live('Pod', `db-${ordinal}`).metadata.uid);
     const before = uids();
     api.delete(api.kindOf('apps/v1', 'StatefulSet'), REF.namespace, REF.name, { propagation: 'Orphan' });
-    for (let state = ''; state !== 'Healthy'; ) {
+    for (let state = ''; state !== 'Healthy';) {
       ({ state } = await stage.reconcile());
       assert.equal(stage.live('Mysql').status.primary, 'db-0', state);
       stage.cluster.settle();

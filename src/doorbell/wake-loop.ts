@@ -69,7 +69,7 @@ export class WakeLoop {
       dials -= 1;
     };
     let wait = INITIAL_BACKOFF_MS;
-    for (let notifyAt = 0; performance.now() < this.#until; ) {
+    for (let notifyAt = 0; performance.now() < this.#until;) {
       if (performance.now() >= notifyAt) {
         void notify();
         notifyAt = performance.now() + wait;

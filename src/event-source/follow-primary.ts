@@ -256,7 +256,7 @@ export class PrimaryFollower {
    */
   async #keepChecking(uuid: string, selection: Selection, attempt: AbortController): Promise<void> {
     const { signal } = attempt;
-    for (let failures = 0; await pause(this.#timing.checkMs, true, { signal }).catch(() => false); ) {
+    for (let failures = 0; await pause(this.#timing.checkMs, true, { signal }).catch(() => false);) {
       try {
         using session = await logIn(this.#options.settings.primary(), signal);
         if ((await readServerState(session)).uuid !== uuid) return attempt.abort();

@@ -50,7 +50,7 @@ export function servingCommands(clients: Clients, budgetBytes: number): (client:
   }
 
   return async (client) => {
-    for (const { wire } = client; ; ) {
+    for (const { wire } = client; ;) {
       if (wire.isFull) await wire.drained(client.session.writeTimeoutMs);
       const respondedAt = performance.now();
       const head = await readHead(wire);

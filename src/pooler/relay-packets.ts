@@ -58,7 +58,7 @@ export async function relayRest(
   inspect?: Inspect,
 ): Promise<void> {
   await relayBytes(head.rest, head.payload.length + head.rest < FULL_PACKET_BYTES, client, server, inspect);
-  for (let length = head.payload.length + head.rest; length === FULL_PACKET_BYTES; )
+  for (let length = head.payload.length + head.rest; length === FULL_PACKET_BYTES;)
     length = await relayPacket(client, server, inspect);
 }
 
@@ -84,7 +84,7 @@ async function relayBytes(
   inspect?: Inspect,
 ): Promise<void> {
   if (count === 0) inspect?.(EMPTY, isLastPacket);
-  for (let left = count; left > 0; ) {
+  for (let left = count; left > 0;) {
     if (from.unread.length === 0) await from.more();
     const piece = from.take(left);
     left -= piece.length;
@@ -102,7 +102,7 @@ async function relayBytes(
  */
 async function relayFile(client: PacketSocket, server: PacketSocket): Promise<void> {
   let length = 1;
-  for (let last = 0; length > 0 || last === FULL_PACKET_BYTES; ) {
+  for (let last = 0; length > 0 || last === FULL_PACKET_BYTES;) {
     last = length;
     length = await relayPacket(client, server);
     if (server.ended) throw new Closed('the server has closed the connection');

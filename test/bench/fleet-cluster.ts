@@ -75,7 +75,7 @@ export async function aFleet({ mysqls, programs, speed = 1, onRequest }: FleetOp
     cluster.applyAll([{ apiVersion: 'v1', kind: 'Namespace', metadata: { name: ref.namespace } }]);
     applyMysql(cluster, ref, { size: 3, image: 'mysql:8.4' });
   }
-  for (let left = refs; left.length > 0; ) {
+  for (let left = refs; left.length > 0;) {
     if (behind === 0) throw new Error(`${left.length} Mysqls do not become Healthy`);
     left = await notYetHealthy(left, ports);
     cluster.settle();

@@ -80,7 +80,7 @@ export async function* samplesOf(
   signal: AbortSignal,
   tell: (text: string) => void,
 ): AsyncGenerator<Sample> {
-  for (let isLast = false; !isLast; ) {
+  for (let isLast = false; !isLast;) {
     isLast = signal.aborted;
     const sample = await sampleOf(at, isProbed).catch(
       (error: unknown) => void tell(`  no sample: ${messageOf(error)}`),

@@ -26,7 +26,7 @@ export async function afterFirstStart(
   ending: AbortSignal,
 ): Promise<void> {
   if (port.hasPredecessor() || port.hasSocket()) return;
-  for (const until = clock.now() + TIMEOUT_MS; clock.now() < until && !ending.aborted; ) {
+  for (const until = clock.now() + TIMEOUT_MS; clock.now() < until && !ending.aborted;) {
     await clock.sleep(POLL_INTERVAL_MS);
     if (port.hasSocket()) return clock.sleep(INIT_FILE_WAIT_MS);
   }

@@ -72,7 +72,7 @@ export async function findDonors({ settings, say, signal }: BackupJobContext): P
   const { donors: names, timeout } = settings;
   if (names.length === 0) throw new Permanent('DONORS is not set (backup --help lists the variables)');
   const end = performance.now() + timeout * 1_000;
-  for (let lastLogged = ''; ; ) {
+  for (let lastLogged = ''; ;) {
     const choice = chooseDonors(await queryMembers(names, settings, signal));
     const { donors, wait, busy } = choice;
     if (!wait) return choice;

@@ -19,7 +19,7 @@ export async function* splitStream(
     return true;
   };
   async function* chunk(): AsyncGenerator<Uint8Array> {
-    for (let room = size; room > 0 && (await more()); ) {
+    for (let room = size; room > 0 && (await more());) {
       const part = (rest ?? EMPTY).subarray(0, room);
       rest = rest?.subarray(part.length);
       room -= part.length;

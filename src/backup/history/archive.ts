@@ -143,7 +143,7 @@ export class Archive {
       oldest = segmentStartTimeMs(name);
       break;
     }
-    for (let to = end, span = HOUR_MS; to > oldest; ) {
+    for (let to = end, span = HOUR_MS; to > oldest;) {
       const from = Math.min(to, this.#job.clock().getTime()) - span;
       const names = await Array.fromAsync(this.#names(timeline, from, to));
       yield* names.reverse();

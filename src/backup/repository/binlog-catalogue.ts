@@ -128,7 +128,7 @@ export class BinlogCatalogue {
    */
   async timelines(signal: AbortSignal): Promise<readonly string[]> {
     const found: string[] = [];
-    for (let after: string | undefined = ''; after !== undefined; ) {
+    for (let after: string | undefined = ''; after !== undefined;) {
       const list = this.#listAfter(after, found.length, signal);
       after = undefined;
       for await (const { key } of list) {
@@ -194,7 +194,7 @@ export class BinlogCatalogue {
     const old: string[] = [];
     let newest = '';
     let skipped = 0;
-    for (let after: string | undefined = ''; after !== undefined; ) {
+    for (let after: string | undefined = ''; after !== undefined;) {
       const list = this.#listAfter(after, skipped, signal);
       skipped += 1;
       after = undefined;

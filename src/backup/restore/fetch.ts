@@ -63,7 +63,7 @@ export async function fetchBackup(job: BackupJobContext): Promise<undefined> {
   await forbidResuming(job);
   const requestedAt = await firstRequestedAt(job);
   const unusable = new Map<string, Unusable>();
-  for (let isDone = false; !isDone; ) {
+  for (let isDone = false; !isDone;) {
     try {
       await download(
         (await planForChecksums(job, unusable)) ?? (await planRestore(job, requestedAt, unusable)),

@@ -26,7 +26,7 @@ export async function* partsOf(
   let other = buffers === 1 ? filling : Buffer.allocUnsafeSlow(size);
   let filled = 0;
   for await (const chunk of body) {
-    for (let taken = 0; taken < chunk.length; ) {
+    for (let taken = 0; taken < chunk.length;) {
       if (filled === size) {
         yield { bytes: filling, last: false };
         const sent = filling;

@@ -148,7 +148,7 @@ export class TableReader {
  * Splits the row data of a text result set into rows of `width` values, each of which begins with its length.
  */
 function* imagesIn(data: Buffer, width: number): Generator<(Buffer | null)[]> {
-  for (let at = 0; at < data.length; ) {
+  for (let at = 0; at < data.length;) {
     const image: (Buffer | null)[] = [];
     while (image.length < width) {
       const first = data.readUInt8(at);

@@ -137,7 +137,7 @@ const NAMES_FIELD = 4;
 
 /** Returns the columns' names, or undefined if the table map has none. */
 export function columnNamesIn({ optional = Buffer.alloc(0) }: TableMap): string[] | undefined {
-  for (const fields = new Cursor(optional, 0); fields.at < optional.length; ) {
+  for (const fields = new Cursor(optional, 0); fields.at < optional.length;) {
     const type = fields.take(1).readUInt8();
     const field = new Cursor(fields.take(fields.integer()), 0);
     if (type !== NAMES_FIELD) continue;

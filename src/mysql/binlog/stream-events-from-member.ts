@@ -1,4 +1,5 @@
 /** Reads the binary log of one member, as a replica does. */
+
 import { randomInt } from 'node:crypto';
 import { addAbortSignal } from 'node:stream';
 import type { GtidSet } from '../gtid.ts';

@@ -54,7 +54,7 @@ export async function* ranges(
   const names = columns.map(({ name }) => quoteName(name));
   let size = rows;
   let left = most;
-  for (let after = within.after; ; ) {
+  for (let after = within.after; ;) {
     const rest = rangeOf(names, after, within.upTo);
     if (left === 1) return yield rest;
     const [bound, next] = await db.query(

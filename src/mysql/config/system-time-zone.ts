@@ -50,7 +50,7 @@ export const sampleZone = (session: MemberSession): Promise<Zone> => offsetsAt(s
  */
 export async function readZone(session: MemberSession): Promise<Zone> {
   let known: Zone = {};
-  for (let unknown = every(3); unknown.length > 0; ) {
+  for (let unknown = every(3); unknown.length > 0;) {
     known = { ...known, ...(await offsetsAt(session, unknown)) };
     unknown = changesIn(known).flatMap(([before, at]) =>
       at - before > 1 ? Math.floor((before + at) / 2) : [],

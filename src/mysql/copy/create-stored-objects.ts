@@ -46,7 +46,7 @@ export async function createObjects(
  */
 async function createViews(target: Ddl, views: readonly StoredObject[]): Promise<void> {
   const { session } = target;
-  for (let rest = views; rest.length > 0; ) {
+  for (let rest = views; rest.length > 0;) {
     const waiting: (readonly [StoredObject, unknown])[] = [];
     for (const view of rest) {
       await target.use(view.schema);

@@ -39,7 +39,7 @@ export class RowPackets implements PacketSink {
   }
 
   execute(data: Buffer): void {
-    for (let at = 0; at < data.length; ) {
+    for (let at = 0; at < data.length;) {
       if (this.#left === 0) {
         this.#readHeader(data[at++] ?? 0);
         continue;

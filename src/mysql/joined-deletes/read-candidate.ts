@@ -18,7 +18,7 @@ export function* eventsOf(file: number, { start, end, format }: Candidate): Gene
   const slice = Buffer.allocUnsafe(Math.min(SLICE_BYTES, end - start));
   try {
     events.write(format);
-    for (let at = start; at < end; ) {
+    for (let at = start; at < end;) {
       const bytes = readSync(file, slice, 0, Math.min(slice.length, end - at), at);
       if (bytes === 0) throw damaged('a file ends within a transaction');
       at += bytes;

@@ -88,7 +88,7 @@ export function parseOk(payload: Buffer): Ok {
 
 function parseChanges(all: Buffer): SessionStateChange[] {
   const changes: SessionStateChange[] = [];
-  for (const reader = new Reader(all); !reader.isAtEnd; ) {
+  for (const reader = new Reader(all); !reader.isAtEnd;) {
     const from = reader.at;
     const kind = reader.int(1);
     const data = reader.counted();
@@ -129,7 +129,7 @@ export type Row = readonly (string | null)[];
 
 export function parseRow(payload: Buffer): Row {
   const row: (string | null)[] = [];
-  for (const reader = new Reader(payload); !reader.isAtEnd; ) {
+  for (const reader = new Reader(payload); !reader.isAtEnd;) {
     const isNull = payload[reader.at] === FIRST_BYTE.FILE;
     if (isNull) reader.bytes(1);
     row.push(isNull ? null : reader.counted().toString('latin1'));

@@ -29,7 +29,7 @@ export function answerFrom(
   { onlyErrors, offset, limit }: ShowWarnings,
 ): Buffer[] {
   const all: Buffer[] = [];
-  for (const reader = new Reader(inflateRawSync(raw(packets))); !reader.isAtEnd; )
+  for (const reader = new Reader(inflateRawSync(raw(packets))); !reader.isAtEnd;)
     all.push(reader.bytes(reader.int(HEADER_BYTES) & FULL_PACKET_BYTES));
   const shown = all.slice(-1 - rows, -1).filter((row) => !onlyErrors || isError(row));
   return [...all.slice(0, -1 - rows), ...shown.slice(offset, offset + limit), ...all.slice(-1)];

@@ -92,7 +92,7 @@ export class Tokenizer {
     this.#chunkStart = this.#held.length;
     this.#held = '';
     this.#isLast = isLast;
-    for (let at = 0; at < text.length; ) {
+    for (let at = 0; at < text.length;) {
       if (this.#closer === '') at = this.#inCode(text, at);
       else at = isQuote(this.#closer) ? this.#inQuotes(text, at) : this.#inComment(text, at);
     }

@@ -44,7 +44,7 @@ export class LoadDataEncoder implements RowSink {
   }
 
   write(data: Buffer, start: number, end: number): void {
-    for (let at = start; at < end; ) {
+    for (let at = start; at < end;) {
       if (this.#lengthLeft > 0) this.#continueLength(data[at++] ?? 0);
       else if (this.#left === 0) this.#beginValue(data[at++] ?? 0);
       else at = this.#putValue(data, at, Math.min(end, at + this.#left));

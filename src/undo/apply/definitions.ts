@@ -197,7 +197,7 @@ export class Definitions {
       ([index, statement]) => !this.#hasRun(index) && statement.stage === stage,
     );
     // A view can need another one, or a function. So repeat those that fail, for as long as others succeed.
-    for (let before = Number.POSITIVE_INFINITY; due.length < before; ) {
+    for (let before = Number.POSITIVE_INFINITY; due.length < before;) {
       before = due.length;
       this.notes = [];
       for (const [index, statement] of due) {

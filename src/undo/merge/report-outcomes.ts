@@ -96,7 +96,7 @@ export async function writeConflicts(
       `SELECT DISTINCT tbl FROM changes WHERE ${isInParts(parts)} AND conflict IS NOT NULL ORDER BY tbl`,
     );
     for (const table of due.flatMap(([number]) => tables[Number(number)] ?? []))
-      for (let last = '0', count = 1; count > 0; ) {
+      for (let last = '0', count = 1; count > 0;) {
         const rows = await workspace.db.run(listConflicts(table, parts, last));
         await file.appendFile(
           rows.map((row) => `${JSON.stringify(conflictIn(table, row, foreignKeys))}\n`).join(''),

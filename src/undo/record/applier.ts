@@ -50,7 +50,7 @@ export class Applier {
     const until = before ? `UNTIL SQL_BEFORE_GTIDS = ${quoteText(before)}` : '';
     // This loop ends because, apart from a bounded number of retries, each further round applies one of
     // `#candidates` in its rewritten form and removes it from that map.
-    for (let unnamed = 0; ; ) {
+    for (let unnamed = 0; ;) {
       if (!this.#isOpen) await this.#open('restore', this.#files);
       this.#isOpen = true;
       if (await this.#run('restore', formatGtidSet(gtids), until)) return;

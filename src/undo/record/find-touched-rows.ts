@@ -66,7 +66,7 @@ export class TouchedRowFinder {
       await this.#addKeysOf(one);
     }
     await db.sendRows();
-    for (let isGrowing = true; isGrowing; ) {
+    for (let isGrowing = true; isGrowing;) {
       isGrowing = false;
       for (const foreignKey of this.#foreignKeys) if (await this.#addChildren(foreignKey)) isGrowing = true;
     }

@@ -30,7 +30,7 @@ export function collectLog(file: string): { readonly stop: () => Promise<void> }
 
   async function follow(pod: string): Promise<void> {
     // Retry until the container has started and has a log, or until the pod is gone.
-    for (let any = false; !any && !stopped; ) {
+    for (let any = false; !any && !stopped;) {
       const logs = kubectlLines(['logs', '-n', NAMESPACE, '-f', '-c', 'function', pod], (line) => {
         any = true;
         appendFileSync(file, `${line}\n`);

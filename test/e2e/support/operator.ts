@@ -168,7 +168,7 @@ export const atZero = (seconds = 180): Promise<true> =>
 
 /** Throws if a reconciler pod appears within this many seconds. */
 export async function staysAsleep(seconds: number): Promise<void> {
-  for (const end = performance.now() + seconds * 1_000; performance.now() < end; ) {
+  for (const end = performance.now() + seconds * 1_000; performance.now() < end;) {
     const pods = await functionPods();
     if (pods.length > 0) throw new Error(`${pods} woke although nothing happened`);
     await pause(1_000);

@@ -67,7 +67,7 @@ describe('the process of the function, at its end', () => {
       await asked.promise;
       child.process.kill(signal);
       // When the process refuses connections, it has received the signal.
-      for (let open = true; open; ) {
+      for (let open = true; open;) {
         open = await send(port, { method: 'GET' }).then(
           () => true,
           () => false,

@@ -32,7 +32,7 @@ async function play(shop: Shop): Promise<void> {
   for (const name of names) await make(name);
 
   const lots = names.flatMap((name) => Array<string>(moves[name]?.[0] ?? 0).fill(name));
-  for (let reported = 0; steps.log.length < STEPS; ) {
+  for (let reported = 0; steps.log.length < STEPS;) {
     await make(random.pick(lots));
     if (steps.log.length < reported + STEPS_PER_REPORT) continue;
     reported = steps.log.length;

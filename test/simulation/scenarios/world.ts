@@ -459,7 +459,7 @@ export class World {
    * loop without activity means that nothing is left.
    */
   async #drain(): Promise<void> {
-    for (let seen = -1; seen !== this.#stirred; ) {
+    for (let seen = -1; seen !== this.#stirred;) {
       seen = this.#stirred;
       await nextTurn();
       this.cluster.settle();

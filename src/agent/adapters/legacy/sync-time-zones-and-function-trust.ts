@@ -36,7 +36,7 @@ const RESTORE_READ_ONLY = `SET ${lockTimeoutFor('restoreReadOnly')}; ${onSeconda
  * break.
  */
 export function* batchesOf(statements: Buffer, size: number): Generator<string> {
-  for (let start = 0; start < statements.length; ) {
+  for (let start = 0; start < statements.length;) {
     const found = statements.indexOf(';\n', start + size);
     const end = found < 0 ? statements.length : found + 2;
     yield statements.toString('utf8', start, end);

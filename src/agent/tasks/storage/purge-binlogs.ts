@@ -76,7 +76,7 @@ async function obstaclesOf({ log }: Context, port: PurgePort): Promise<Obstacles
 
 /** Purges the oldest `count` logs in steps, and stops at the first one that is in use. */
 async function purgeInSteps(port: PurgePort, { logs }: Volume, count: number): Promise<'purged' | 'in use'> {
-  for (let done = 0; done < count; ) {
+  for (let done = 0; done < count;) {
     done = Math.min(count, done + countToFree(logs.slice(done), BYTES_PER_STATEMENT));
     if ((await port.purgeBefore(logs[done]?.number ?? 0)) === 'in use') return 'in use';
   }

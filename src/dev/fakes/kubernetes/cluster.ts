@@ -69,7 +69,7 @@ export class KubernetesCluster {
    * Runs the controllers and the garbage collector until they have nothing left to do at the current time.
    */
   settle(): void {
-    for (let busy = true; busy; ) {
+    for (let busy = true; busy;) {
       const steps = [this.#sets, this.#deployments, this.#cronJobs, this.#jobs, this.#kubelet].map((one) =>
         one.step(),
       );

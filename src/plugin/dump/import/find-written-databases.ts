@@ -21,7 +21,7 @@ export function findWrittenDatabases(sql: MaskedSql): readonly string[] {
   if (rows && sql.isPlainFrom(rows[0].length)) return rows[1] ? [unquoted(rows[1])] : [];
   const found: (readonly string[])[] = [];
   // With a custom DELIMITER, the text may hold several statements, so examine each one.
-  for (let from = 0; from < sql.text.length; ) {
+  for (let from = 0; from < sql.text.length;) {
     let end = endOf(sql, from);
     const one = sql.slice(from, end);
     const head = one.match(PROGRAM)[0];

@@ -71,7 +71,7 @@ async function* unpacked(chunks: Chunks): Chunks {
 
 function fromFile(file: FileHandle): DumpInput {
   async function* chunks(): Chunks {
-    for (let position = 0; ; ) {
+    for (let position = 0; ;) {
       const { buffer, bytesRead } = await file.read({ buffer: Buffer.allocUnsafe(1 << 16), position });
       if (bytesRead === 0) return;
       position += bytesRead;

@@ -73,7 +73,7 @@ export class MaskedSql {
    */
   isPlainFrom(from: number): boolean {
     const { text } = this;
-    for (let at = from; at < text.length; ) {
+    for (let at = from; at < text.length;) {
       if (!isPlainAt(text, at)) return false;
       at = isQuote(text.charAt(at)) ? this.endOfQuoted(at) : at + 1;
     }

@@ -81,7 +81,7 @@ export class Splitter {
   }
 
   *push(chunk: Buffer): Generator<StatementOrComment> {
-    for (let from = 0; from < chunk.length; ) {
+    for (let from = 0; from < chunk.length;) {
       if (this.#pendingBytes > this.#nextCut) yield* this.#cut();
       const end = chunk.indexOf(0x0a, from) + 1;
       this.#partialLine += chunk.toString('latin1', from, end || chunk.length);
@@ -159,7 +159,7 @@ export class Splitter {
   *#scan(text: string): Generator<StatementOrComment> {
     const { line } = this;
     let start = 0;
-    for (let at = 0; at < text.length; ) {
+    for (let at = 0; at < text.length;) {
       if (!this.#piece) {
         start = at = find(NOT_BLANK, text, at)?.index ?? text.length;
         const rest = text.slice(at);
