@@ -1,7 +1,7 @@
 /**
- * Combines abort signals without the leak of `AbortSignal.any`. Node 24 keeps every signal with a timeout
- * that is passed to that function, until the signal's own timer fires. So it never frees a timeout that has
- * fired already, or a signal that is itself combined from a timeout.
+ * Combines abort signals without the leak of `AbortSignal.any`. Node keeps every timeout that is passed to
+ * that function until its timer fires, and likewise every signal that is itself combined from a timeout. So
+ * it never frees a timeout that has fired already.
  */
 
 /** The signals from which each result was combined. They are held weakly, as Node holds them. */

@@ -258,8 +258,8 @@ function pinCertificates(fields: PrivateFields, certificates: readonly string[])
   fields.startTLS = (done) =>
     start.call(fields, (error) => {
       const { stream } = fields;
-      // Read the server's certificate with getPeerCertificate(). In Node 24, getPeerX509Certificate() never
-      // frees the CA certificate that the server sends with it, which would leak memory on every connection.
+      // Read the server's certificate with getPeerCertificate(). In Node 26.0, getPeerX509Certificate()
+      // never frees the CA certificate that the server sends with it, and so leaks on every connection.
       const shown = stream instanceof TLSSocket ? stream.getPeerCertificate()?.fingerprint256 : undefined;
       const isProven = shown !== undefined && certificates.includes(shown);
       done(error ?? (isProven ? undefined : new Unproven()));
