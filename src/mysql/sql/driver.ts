@@ -1,6 +1,6 @@
 /** Wraps mysql2. This is the only file that loads it, connects with it and uses its private fields. */
 import type { Socket } from 'node:net';
-import tls, { TLSSocket } from 'node:tls';
+import { TLSSocket } from 'node:tls';
 import type { Connection, ConnectionOptions, QueryOptions, TypeCastField } from 'mysql2';
 import { Unproven } from './classify-errors.ts';
 import { TLS_GROUPS } from './tls-key-exchange-groups.ts';
@@ -29,6 +29,11 @@ export interface PacketSink {
   execute(data: Buffer): void;
 }
 
+interface PacketParser extends PacketSink {
+  /** Whether a packet has arrived in part. mysql2 asks this only once, when TLS has started. */
+  hasPendingData?(): boolean;
+}
+
 export interface DriverStatement extends Pick<QueryOptions, 'sql' | 'rowsAsArray' | 'infileStreamFactory'> {
   /** True to send each character of `sql` as one byte. */
   readonly sendsBytes?: boolean;
@@ -54,7 +59,7 @@ interface PrivateFields {
   readonly stream: Socket;
   readonly config: { charsetNumber: number };
   serverEncoding: string;
-  packetParser: PacketSink;
+  packetParser: PacketParser;
   handlePacket(packet: unknown): void;
   addCommand(command: unknown): unknown;
   startTLS(done: (error?: Error) => void): void;
@@ -99,6 +104,8 @@ export class Driver {
 
   constructor(mysql2: Mysql2, options: DriverOptions, onError: (error: Error) => void) {
     const { certificates, replyLimit, isLimitPerStatement = false, ...own } = options;
+    // Change the caller's object rather than a copy, because mysql2 caches its TLS context by that object.
+    if (typeof own.ssl === 'object') own.ssl.ecdhCurve = TLS_GROUPS;
     this.#connection = mysql2.createConnection({ ...DEFAULTS, ...own });
     this.#fields = this.#connection as unknown as PrivateFields;
     this.#connection.on('error', onError).once('connect', () => {
@@ -110,7 +117,7 @@ export class Driver {
     });
     if (replyLimit) this.#countItem = limitReplies(this.#fields, replyLimit, isLimitPerStatement);
     disableTlsResumption(this.#fields);
-    offerTlsGroups(this.#fields);
+    disableCharsetQuery(this.#fields);
     if (certificates) pinCertificates(this.#fields, certificates);
   }
 
@@ -206,6 +213,7 @@ function limitReplies(fields: PrivateFields, limit: number, isPerStatement: bool
     handlePacket.call(fields, packet);
   };
   fields.packetParser = {
+    hasPendingData: () => packetParser.hasPendingData?.() ?? false,
     execute: (data) => {
       try {
         bytes += data.length;
@@ -233,20 +241,15 @@ function disableTlsResumption(fields: PrivateFields): void {
 }
 
 /**
- * Makes the connection offer the key exchange groups of `TLS_GROUPS`, for which mysql2 has no option. Node's
- * default is changed only while the TLS context is created, so that HTTPS is not affected.
+ * Turns off mysql2's own query for the session's character set. It sends that query after any statement that
+ * contains `SET NAMES`, even in a value, and then encodes statements in the character set that it finds. That
+ * would change the bytes of an `AS_BYTES` session. The query only serves mysql2's escaping, which we never
+ * use.
  */
-function offerTlsGroups(fields: PrivateFields): void {
-  const start = fields.startTLS;
-  fields.startTLS = (done) => {
-    const before = tls.DEFAULT_ECDH_CURVE;
-    tls.DEFAULT_ECDH_CURVE = TLS_GROUPS;
-    try {
-      start.call(fields, done);
-    } finally {
-      tls.DEFAULT_ECDH_CURVE = before;
-    }
-  };
+function disableCharsetQuery(fields: PrivateFields): void {
+  if (!('_clientCharsetUnknown' in fields))
+    throw new Error('this version of mysql2 tracks the character set elsewhere');
+  Object.defineProperty(fields, '_clientCharsetUnknown', { get: () => false, set: () => undefined });
 }
 
 /**
