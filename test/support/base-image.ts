@@ -1,6 +1,6 @@
 /**
- * Returns stand-ins for what a release downloads for one architecture: a base image with a few tiny files, and
- * a Node binary. That is the running Node for this machine's architecture, and dummy bytes for the other.
+ * Returns stand-ins for what a release downloads for one architecture: a base image with a few tiny files,
+ * and a Node binary. That is the running Node for this machine's architecture, and dummy bytes for the other.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';

@@ -23,7 +23,7 @@ import { Misused } from '../script-cli-runner.ts';
  * without which Node does not start.
  */
 export const BASE = 'gcr.io/distroless/nodejs26-debian13:nonroot';
-/** The base image's own Node. Its version changes with the tag, so the release brings a pinned one instead. */
+/** The base image's own Node. Its version changes with the tag, so the release brings a pinned one. */
 const NODE_OF_BASE = /^(\.?\/)?nodejs\/bin\/node$/m;
 const LIBATOMIC = /\/libatomic\.so\.1$/m;
 
