@@ -32,7 +32,7 @@ const CASES: readonly [Name, setting: string, pin?: PinReason][] = [
   ['pdo', 'native'],
 ];
 /** The drivers that by default use neither TLS nor the server's RSA public key to send their password. */
-const WITHOUT_KEY: readonly Name[] = ['prisma', 'mariadb-jdbc'];
+const WITHOUT_KEY: readonly Name[] = ['mysql2', 'knex', 'prisma', 'mariadb-jdbc'];
 const TIMEOUTS: readonly [Name, RegExp][] = [
   ['hikari', /^Statement cancelled due to timeout/],
   ['knex', /^Defined query timeout of 1000ms exceeded/],
@@ -52,7 +52,7 @@ const uriOf = (user: string, port: number): URL =>
 async function occupy(pooler: Pooler, count: number): Promise<void> {
   await using others = new AsyncDisposableStack();
   for (let held = 0; held < count; held += 1) {
-    const other = await createConnection(uriOf('other', pooler.sqlPort).href);
+    const other = await createConnection(`${uriOf('other', pooler.sqlPort)}?allowPublicKeyRetrieval=true`);
     others.defer(() => other.end());
     await other.query('BEGIN');
   }
@@ -105,6 +105,7 @@ describe('drivers behind a pool of two', { skip: noMysqld }, () => {
       await createOwner(name);
       await using pooler = await server.pooler();
       using relay = await forcingHandovers(pooler);
+      if (WITHOUT_KEY.includes(name)) await sqlAs(name, PASSWORD, pooler.sqlPort, ['DO 0']);
 
       const { error = '', next } = await runDriver(name, uriOf(name, relay.port), { ENDLESS });
 
@@ -122,7 +123,7 @@ describe('drivers with neither TLS nor the public key', { skip: noPooler }, () =
   let site: Site;
   let port: number;
   before(async () => {
-    const names = ['app', 'java'];
+    const names = ['app', 'java', 'node'];
     site = await Site.create();
     ({ port } = await applyPooled(site, {
       databases: names.map((name) => ({ name })),
@@ -151,5 +152,11 @@ describe('drivers with neither TLS nor the public key', { skip: noPooler }, () =
     const run = () => runDriver('hikari', uri, { SETTING: 'sslMode=DISABLED' });
     await assert.rejects(run(), /Public Key Retrieval is not allowed/);
     assert.deepEqual(await eventually('the pod knows the password', 90, run), PRINTED);
+  });
+
+  test('mysql2 logs in at a new pooler pod at once when allowPublicKeyRetrieval=true is added to the pooler-uri', async () => {
+    const uri = await uriFromSecret('node');
+    uri.search = 'allowPublicKeyRetrieval=true';
+    assert.deepEqual(await runDriver('mysql2', uri, { SETTING: 'query' }), PRINTED);
   });
 });

@@ -37,7 +37,8 @@ test("a follower's pooler shares no server connections, and the status says so, 
   );
   assert.match(standby.output, /Copied 127/);
   assert.doesNotMatch(standby.output, /these definers/);
-  const client = await createConnection({ ...app, port: await standby.port('db-pooler'), rowsAsArray: true });
+  const port = await standby.port('db-pooler');
+  const client = await createConnection({ ...app, port, allowPublicKeyRetrieval: true, rowsAsArray: true });
   assert.equal(String((await client.query('SELECT @@read_only'))[0]), '1');
   client.destroy();
 

@@ -44,7 +44,7 @@ test("the pooler of a restored Mysql shares connections, and gets a user's passw
   });
 
   await poolerSays(site, /^Serving.* connections\.$/);
-  const idle = await createConnection({ ...login, rowsAsArray: true });
+  const idle = await createConnection({ ...login, allowPublicKeyRetrieval: true, rowsAsArray: true });
   await idle.query('SET lock_wait_timeout = 77');
   // Falling asleep shows that the idle client is not pinned to a server connection, which would keep the
   // Mysql awake.

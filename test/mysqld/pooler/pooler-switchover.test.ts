@@ -36,7 +36,12 @@ describe('clients of a pooler', { skip: noPooler }, () => {
   after(() => site?.[Symbol.asyncDispose]());
 
   async function connect(login: ConnectionOptions = {}): Promise<Connection> {
-    const client = await createConnection({ ...app, rowsAsArray: true, ...login });
+    const client = await createConnection({
+      ...app,
+      allowPublicKeyRetrieval: true,
+      rowsAsArray: true,
+      ...login,
+    });
     open.push(client.on('error', () => undefined));
     return client;
   }

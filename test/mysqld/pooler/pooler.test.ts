@@ -21,7 +21,12 @@ describe('a pooler before a server with 40 connections', { skip: noPooler }, () 
   after(() => site?.[Symbol.asyncDispose]());
 
   async function connect(options: ConnectionOptions = {}) {
-    const client = await createConnection({ ...login, connectTimeout: 60_000, ...options });
+    const client = await createConnection({
+      ...login,
+      allowPublicKeyRetrieval: true,
+      connectTimeout: 60_000,
+      ...options,
+    });
     open.push(client.on('error', () => undefined));
     return client;
   }

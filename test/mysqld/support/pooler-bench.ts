@@ -63,6 +63,7 @@ export class Bench implements AsyncDisposable {
     const login = { host: HOST, port, user: 'app', password: PASSWORD, database: 'shop' };
     const client = await createConnection({
       ...login,
+      allowPublicKeyRetrieval: true,
       connectTimeout: 60_000,
       maxPreparedStatements: 16,
       ...options,

@@ -23,7 +23,8 @@ export class Client implements Disposable {
   }
 
   static async open(uri: string, timeoutMs = REQUEST_TIMEOUT_MS): Promise<Client> {
-    const client = new Client(await createConnection({ uri, connectTimeout: timeoutMs / 4 }), timeoutMs);
+    const options = { uri, allowPublicKeyRetrieval: true, connectTimeout: timeoutMs / 4 };
+    const client = new Client(await createConnection(options), timeoutMs);
     try {
       client.serverId = await client.number('SELECT @@server_id');
       return client;

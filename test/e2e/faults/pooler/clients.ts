@@ -30,10 +30,11 @@ const times = <T>(count: number, work: (index: number) => Promise<T>) =>
  * have a pod's IP address.
  */
 const connect = (uri: string, hasTls: boolean) =>
-  createConnection({ uri, ...(hasTls && { ssl: { rejectUnauthorized: false } }) }).then(
-    (client) => client.on('error', failed('connection')),
-    failed('login'),
-  );
+  createConnection({
+    uri,
+    allowPublicKeyRetrieval: true,
+    ...(hasTls && { ssl: { rejectUnauthorized: false } }),
+  }).then((client) => client.on('error', failed('connection')), failed('login'));
 
 const stopFile = (load: string) => `/tmp/stop-${load}`;
 const goesOn = (load: string) => !existsSync(stopFile(load)) && Date.now() < END;
@@ -172,7 +173,7 @@ const LOADS: Record<string, (...args: string[]) => Promise<object>> = {
   },
 
   async idleKnex(uri, seconds) {
-    const pool = knex({ client: 'mysql2', connection: uri });
+    const pool = knex({ client: 'mysql2', connection: { uri, allowPublicKeyRetrieval: true } });
     await times(10, () => pool.raw('SELECT 1'));
     await pause(Number(seconds) * 1_000);
     const queriedAt = Date.now();

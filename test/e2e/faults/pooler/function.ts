@@ -6,7 +6,12 @@ import { hostname } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 import { createPool } from 'mysql2/promise';
 
-const pool = createPool({ uri: process.env.DATABASE_URL ?? '', connectionLimit: 10, connectTimeout: 60_000 });
+const pool = createPool({
+  uri: process.env.DATABASE_URL ?? '',
+  allowPublicKeyRetrieval: true,
+  connectionLimit: 10,
+  connectTimeout: 60_000,
+});
 
 createServer((_, response) => {
   const inserts = Array.from({ length: 10 }, () => pool.query('INSERT INTO visits VALUES ()'));

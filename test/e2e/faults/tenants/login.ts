@@ -8,7 +8,11 @@ import { createConnection } from 'mysql2/promise';
 createInterface(process.stdin).on('line', async (line) => {
   const [uri, sql] = JSON.parse(line);
   try {
-    await using client = await createConnection({ uri, multipleStatements: true });
+    await using client = await createConnection({
+      uri,
+      allowPublicKeyRetrieval: true,
+      multipleStatements: true,
+    });
     console.log(JSON.stringify((await client.query(sql))[0]));
   } catch (error) {
     const { errno = 0, code = '' } = error as { errno?: number; code?: string };

@@ -232,7 +232,13 @@ export class Platform implements AsyncDisposable {
   /** Logs in without TLS, whose handshake is most of the cost of a short session. */
   async connectWithoutTls(name: string, user: string, password: string): Promise<Connection> {
     const address = { host: '127.0.0.1', port: await this.port(name), connectTimeout: 30_000 };
-    const session = await createConnection({ ...address, user, password, maxPreparedStatements: 16 });
+    const session = await createConnection({
+      ...address,
+      user,
+      password,
+      allowPublicKeyRetrieval: true,
+      maxPreparedStatements: 16,
+    });
     return session.on('error', () => undefined);
   }
 
