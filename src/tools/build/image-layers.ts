@@ -3,8 +3,8 @@
  * build machine's libraries, so it needs no base image from a registry.
  */
 import { execFileSync } from 'node:child_process';
-import { existsSync, globSync, readFileSync, realpathSync } from 'node:fs';
-import { join } from 'node:path';
+import { globSync, readFileSync, realpathSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { BUILT_SCRIPTS } from '../../mysql/load-scripts.ts';
 import { file, type Image, imageOf, type Layer, layerOf } from './oci-image-archive.ts';
 
@@ -44,7 +44,7 @@ export function localSystemLayer(node: string): Promise<Layer> {
   const program = (path: string, from: string) => file(path, readFileSync(realpathSync(from)), 0o755);
   return layerOf([
     program(NODE_PATH, node),
-    ...librariesOf(node).map((path) => program(path.slice(1), path)),
+    ...librariesOf(node).map(({ inImage, onHost }) => program(inImage.slice(1), onHost)),
     { path: 'tmp', mode: 0o1777, type: 'directory' },
     file(
       'etc/passwd',
@@ -53,9 +53,15 @@ export function localSystemLayer(node: string): Promise<Layer> {
   ]);
 }
 
-/** Returns the paths of the dynamic loader and the shared libraries that the binary needs. */
-function librariesOf(node: string): readonly string[] {
+/**
+ * Returns the dynamic loader and the shared libraries that the binary needs, each with its path in the image
+ * and on this machine. The libraries go beside libc, because the image has no ld.so.cache, and so its loader
+ * searches only the default folders.
+ */
+function librariesOf(node: string): readonly { readonly inImage: string; readonly onHost: string }[] {
   const listing = execFileSync('ldd', [node], { encoding: 'utf8' });
-  const paths = new Set([...listing.matchAll(/\/\S+\.so\S*/g)].map(([path]) => path));
-  return [...paths].filter(existsSync);
+  const found = [...listing.matchAll(/^\s*(?:(\S+) => )?(\/\S+) \(/gm)];
+  const folder = dirname(found.find(([, name]) => name?.startsWith('libc.'))?.[2] ?? '/lib/libc.so');
+  // The loader is listed by the absolute path at which the binary expects it.
+  return found.map(([, name, onHost = '']) => ({ inImage: resolve(folder, name ?? onHost), onHost }));
 }
