@@ -98,4 +98,10 @@ describe('the installed tarball', () => {
       code: 1,
       stderr: /^mysql-operator needs Node 26 or later, not 24\.21\.0\. Get it from /,
     }));
+
+  test('on an older Node, the installed kubectl plugin fails with a message that asks for Node 26', () =>
+    assert.rejects(runIn(cwd, 'node', AS_NODE_24, 'node_modules/.bin/kubectl-mysql', 'status'), {
+      code: 1,
+      stderr: /^kubectl mysql needs Node 26 or later, not 24\.21\.0\. Get it from /,
+    }));
 });

@@ -13,6 +13,13 @@ export interface PluginPackage {
 /** The file name of the executable. kubectl finds the plugin by this name, so it has no extension. */
 export const PROGRAM = 'kubectl-mysql';
 
+const NODE_MAJOR = 26;
+/** Stops the plugin on an older Node. npm installs it there too, and a command could then fail halfway. */
+const VERSION_CHECK = `if (Number.parseInt(process.versions.node, 10) < ${NODE_MAJOR}) {
+  console.error(\`kubectl mysql needs Node ${NODE_MAJOR} or later, not \${process.versions.node}. Get it from https://nodejs.org.\`);
+  process.exit(1);
+}`;
+
 export async function pluginPackage(root: string, version: string): Promise<PluginPackage> {
   const { outputFiles, metafile } = await build({
     entryPoints: [join(root, 'src/plugin/main.ts')],
@@ -22,11 +29,11 @@ export async function pluginPackage(root: string, version: string): Promise<Plug
     bundle: true,
     minify: true,
     platform: 'node',
-    target: 'node26',
+    target: `node${NODE_MAJOR}`,
     format: 'cjs',
     // The nearest package.json decides whether a file without an extension is CommonJS or an ES module, which
     // has no `require`. This wrapper lets the bundle run as either.
-    banner: { js: "import('node:module').then(({ createRequire }) => ((require) => {" },
+    banner: { js: `${VERSION_CHECK}\nimport('node:module').then(({ createRequire }) => ((require) => {` },
     footer: { js: '})(createRequire(process.execPath)));' },
     define: { 'process.env.PLUGIN_VERSION': JSON.stringify(version) },
     legalComments: 'none',
@@ -41,7 +48,7 @@ export async function pluginPackage(root: string, version: string): Promise<Plug
     // This sets the module type of the executable, which has no file extension.
     type: 'commonjs',
     bin: { [PROGRAM]: PROGRAM },
-    engines: { node: '>=26' },
+    engines: { node: `>=${NODE_MAJOR}` },
   };
   return {
     program: Buffer.concat(outputFiles.map(({ contents }) => contents)),
