@@ -173,7 +173,7 @@ const LOADS: Record<string, (...args: string[]) => Promise<object>> = {
   },
 
   async idleKnex(uri, seconds) {
-    const pool = knex({ client: 'mysql2', connection: { uri, allowPublicKeyRetrieval: true } });
+    const pool = knex({ client: 'mysql2', connection: `${uri}?allowPublicKeyRetrieval=true` });
     await times(10, () => pool.raw('SELECT 1'));
     await pause(Number(seconds) * 1_000);
     const queriedAt = Date.now();
