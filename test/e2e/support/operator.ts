@@ -1,7 +1,7 @@
 /** Builds and installs the operator, and lets tests observe and disturb it. */
 import { execFileSync, type StdioOptions } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { kubectl, pollCluster } from './kubectl.ts';
@@ -22,9 +22,19 @@ export function loadCommand(): string {
 const STDIO = ['ignore', 2, 2] as const satisfies StdioOptions;
 
 /** Builds an image archive with `npm run image`, which every release has. */
-function writeImage(root: string, image: string, archive: string): void {
+function writeImage(root: string, image: string, archive: string, env = process.env): void {
   const args = ['run', '--silent', 'image', '--', '--tag', image, '--output', archive];
-  execFileSync('npm', args, { stdio: STDIO, cwd: root });
+  execFileSync('npm', args, { stdio: STDIO, cwd: root, env });
+}
+
+/**
+ * Returns an environment in which the loader prefers the libraries beside libc. Releases before 0.4.0 copy
+ * each library of Node to the path at which it was found, and in their image Node finds only those.
+ */
+function preferringSystemLibraries(): NodeJS.ProcessEnv {
+  const { sharedObjects } = process.report.getReport() as { sharedObjects: readonly string[] };
+  const libc = sharedObjects.find((path) => basename(path).startsWith('libc.'));
+  return { ...process.env, ...(libc && { LD_LIBRARY_PATH: dirname(libc) }) };
 }
 
 export function loadImage(load: string, archive: string): void {
@@ -51,7 +61,7 @@ export function releasedImage(work: string, release: string): string {
   const image = `dev.local/mysql-operator:${tag}`;
   const archive = join(work, `${tag}.tar`);
   if (!existsSync(archive)) {
-    writeImage(release, image, `${archive}.new`);
+    writeImage(release, image, `${archive}.new`, preferringSystemLibraries());
     renameSync(`${archive}.new`, archive);
   }
   loadImage(load, archive);
