@@ -155,8 +155,9 @@ export class PacketSocket {
       .on('error', (error) => {
         this.#cause = error;
         // Keep what a paused socket has buffered. A server answers `closeSendingSide` with a TLS alert, which
-        // arrives right behind its last response.
-        while (socket.read() !== null);
+        // arrives right behind its last response. A failed socket emits no data, but still returns it.
+        socket.off('data', this.#received);
+        for (let bytes = socket.read(); bytes !== null; bytes = socket.read()) this.#received(bytes);
         socket.destroy();
       })
       .on('close', this.#closed);
