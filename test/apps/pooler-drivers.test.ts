@@ -21,8 +21,8 @@ const CASES: readonly [Name, setting: string, pin?: PinReason][] = [
   ['hikari', ''],
   ['hikari', 'useServerPrepStmts=true&cachePrepStmts=true'],
   ['hikari', 'sslMode=DISABLED&allowPublicKeyRetrieval=true'],
-  ['mariadb-jdbc', '', 'system-variable'],
-  ['mariadb-jdbc', 'disableSessionTracking=true'],
+  ['mariadb-jdbc', 'sslMode=disable', 'system-variable'],
+  ['mariadb-jdbc', 'sslMode=disable&disableSessionTracking=true'],
   ['go', ''],
   ['go', 'interpolateParams=true'],
   ['pymysql', '', 'transaction'],
@@ -31,7 +31,7 @@ const CASES: readonly [Name, setting: string, pin?: PinReason][] = [
   ['pdo', ''],
   ['pdo', 'native'],
 ];
-/** The drivers that by default use neither TLS nor the server's RSA public key to send their password. */
+/** The drivers that here use neither TLS nor the server's RSA public key to send their password. */
 const WITHOUT_KEY: readonly Name[] = ['mysql2', 'knex', 'prisma', 'mariadb-jdbc'];
 const TIMEOUTS: readonly [Name, RegExp][] = [
   ['hikari', /^Statement cancelled due to timeout/],

@@ -4,12 +4,14 @@ from os import environ
 import django
 import pymysql
 from django.conf import settings
-from django.db import models, transaction
+from django.db import connection, models, transaction
 
 pymysql.install_as_MySQLdb()
 login = {key: environ[f"DB_{key}"] for key in ("HOST", "PORT", "USER", "PASSWORD", "NAME")}
 settings.configure(DATABASES={"default": {"ENGINE": "django.db.backends.mysql", **login}})
 django.setup()
+# Otherwise Django reads the server's version on a connection of its own, which it closes.
+connection.ensure_connection()
 
 
 class Item(models.Model):
