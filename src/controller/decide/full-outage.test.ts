@@ -16,7 +16,7 @@ import {
 import { ANNOTATION } from '../../api/object-names-labels-and-ports.ts';
 import { timeOf, wasBegunBy } from '../../mysql/group/timeline-marker-gtids.ts';
 import { parseGtidSet } from '../../mysql/gtid.ts';
-import { factsOf } from '../facts/facts.ts';
+import { type Facts, factsOf } from '../facts/facts.ts';
 import { statusOf } from '../report/status.ts';
 import { decide } from './decide.ts';
 
@@ -155,6 +155,17 @@ describe('a timeline', () => {
       .offline(1, marked)
       .annotated({ [ANNOTATION.acceptDataLoss]: 'db-2' });
     assert.equal(begins(accepted), TIMELINE);
+  });
+
+  test('a bootstrap after an outage first logs in as at most 32 users, and the first bootstrap as none', () => {
+    const users = Array.from({ length: 40 }, (_, index) => ({ name: `u${index}`, password: 'p' }));
+    function loginsOf(cluster: ClusterBuilder) {
+      const facts = { ...cluster.decide().facts, users: { wanted: { users } } } as unknown as Facts;
+      const command = decide(facts, settings).actions.find((one) => one.do === 'bootstrap') ?? assert.fail();
+      return command.data.logins;
+    }
+    assert.deepEqual(loginsOf(allAt(gtids('1-5')).bootstrapped(1, gtids('1-5'))), users.slice(0, 32));
+    assert.equal(loginsOf(aCluster().bootstrapped()), undefined);
   });
 
   test("once the group runs, status.bootstrap drops the UUID of the marker GTID that identifies the data's history, so that no later bootstrap reuses it", () => {

@@ -252,11 +252,23 @@ const kindOfStart = ({ bootstrapRecord }: Facts): StartKind =>
 const starting = (facts: Facts): State =>
   isStartingReplication(facts) ? 'ScalingUp' : stateWithoutGroup(facts);
 
-const bootstrap = (
-  { member, report }: RespondingMember,
-  { bootstrapRecord, users, readOnly, observed }: Facts,
-) =>
-  ({
+/**
+ * The most users that the operator logs in as before a bootstrap that is no wake, so that an outage does not
+ * last longer with hundreds of users. The member's agent logs in as the others within seconds.
+ */
+const MAX_LOGINS = 32;
+
+/** Returns the users whose passwords the server must have cached before clients without TLS reach it. */
+function loginsBefore({ report }: RespondingMember, { users, observed }: Facts) {
+  // A member without transactions has no users yet.
+  if (!users || report.executed === '') return {};
+  return { logins: users.wanted.users.slice(0, observed.sleepRecord ? undefined : MAX_LOGINS) };
+}
+
+function bootstrap(responding: RespondingMember, facts: Facts) {
+  const { member, report } = responding;
+  const { bootstrapRecord, readOnly } = facts;
+  return {
     do: 'bootstrap',
     member,
     data: {
@@ -264,9 +276,10 @@ const bootstrap = (
       history: bootstrapRecord?.history,
       ...(bootstrapRecord?.standalone ? { standalone: bootstrapRecord.standalone } : {}),
       ...(readOnly ? { readOnly } : {}),
-      ...(observed.sleepRecord && users ? { logins: users.wanted.users } : {}),
+      ...loginsBefore(responding, facts),
     },
-  }) as const;
+  } as const;
+}
 
 /**
  * True if the bootstrap member has repeatedly failed to start. Failures from before it was chosen came from

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DOWN, OFFLINE, PRIMARY, SECONDARY, TaskRun } from '../../../../test/support/agent.ts';
+import { PRIMARY, SECONDARY, TaskRun } from '../../../../test/support/agent.ts';
 import { type UserPasswordsPort, watchingUserPasswords } from './watch-passwords-and-warm-cache.ts';
 
 function aMember(users: Record<string, string>) {
@@ -47,17 +47,6 @@ test("the agent warms the caching_sha2_password cache by logging in with each us
   assert.deepEqual(await logins(2), ['app:one', 'app:two']);
   member.run.restart();
   assert.deepEqual(await logins(), ['app:two']);
-});
-
-test('the agent warms the cache once in the first tick in which a restarted server responds, also before it is ONLINE', async () => {
-  for (const status of [OFFLINE, PRIMARY]) {
-    const member = aMember({ app: 'one' });
-    await member.run.ticks(2, DOWN);
-    await member.run.ticks(1, status);
-    assert.deepEqual(member.logins.splice(0), ['app:one']);
-    await member.run.ticks(20, status);
-    assert.deepEqual(member.logins, []);
-  }
 });
 
 test('the agent does not query the authentication cache when no users are declared', async () => {

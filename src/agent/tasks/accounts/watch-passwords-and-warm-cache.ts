@@ -29,7 +29,6 @@ export function watchingUserPasswords({ notify }: Context, port: UserPasswordsPo
    */
   const former = new Map<string, string>();
   let warmed: string | undefined;
-  let lastConnection: number | undefined;
 
   /** Stores the current passwords, and returns whether they have changed. */
   function update(next: ReadonlyMap<string, string>): boolean {
@@ -52,20 +51,13 @@ export function watchingUserPasswords({ notify }: Context, port: UserPasswordsPo
   }
 
   return async ({ state, role, isFull, connection }) => {
-    const mayHaveRestarted = connection !== lastConnection;
-    if (state === 'DOWN' || !(isFull || mayHaveRestarted)) return;
-    lastConnection = connection;
+    if (state === 'DOWN' || !isFull) return;
     const passwords = port.passwords();
     if (update(passwords)) {
       warmed = undefined;
       if (role === 'PRIMARY') notify();
     }
-    if (passwords.size === 0 || logins.isRunning) return;
-    if (state !== 'ONLINE') {
-      // Do not wait for ONLINE after a restart, because a lone member gets clients as soon as it is ONLINE.
-      if (mayHaveRestarted) logins.start((signal) => warm(passwords, signal));
-      return;
-    }
+    if (state !== 'ONLINE' || passwords.size === 0 || logins.isRunning) return;
     const stamp = `${connection} ${await port.cacheStamp()}`;
     if (stamp === warmed) return;
     warmed = stamp;
