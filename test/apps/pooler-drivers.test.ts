@@ -22,7 +22,8 @@ const CASES: readonly [Name, setting: string, pin?: PinReason][] = [
   ['hikari', 'useServerPrepStmts=true&cachePrepStmts=true'],
   ['hikari', 'sslMode=DISABLED&allowPublicKeyRetrieval=true'],
   ['mariadb-jdbc', 'sslMode=disable', 'system-variable'],
-  ['mariadb-jdbc', 'sslMode=disable&disableSessionTracking=true'],
+  ['mariadb-jdbc-3', '', 'system-variable'],
+  ['mariadb-jdbc-3', 'disableSessionTracking=true'],
   ['go', ''],
   ['go', 'interpolateParams=true'],
   ['pymysql', '', 'transaction'],
@@ -32,7 +33,7 @@ const CASES: readonly [Name, setting: string, pin?: PinReason][] = [
   ['pdo', 'native'],
 ];
 /** The drivers that here use neither TLS nor the server's RSA public key to send their password. */
-const WITHOUT_KEY: readonly Name[] = ['mysql2', 'knex', 'prisma', 'mariadb-jdbc'];
+const WITHOUT_KEY: readonly Name[] = ['mysql2', 'knex', 'prisma', 'mariadb-jdbc', 'mariadb-jdbc-3'];
 const TIMEOUTS: readonly [Name, RegExp][] = [
   ['hikari', /^Statement cancelled due to timeout/],
   ['knex', /^Defined query timeout of 1000ms exceeded/],

@@ -19,10 +19,15 @@ interface Driver {
 
 const source = (file: string) => join(import.meta.dirname, 'drivers', file);
 const node = (file: string): Driver => ({ command: [process.execPath, source(file)], skip: false });
-const jdbc = (scheme: string): Driver => ({
-  command: ['java', ...QUICK_JVM, '-cp', fetched('hikari/*'), source('Hikari.java'), scheme],
-  skip: notFetched('hikari'),
-});
+/** Runs HikariCP with a JDBC driver. The jars in the folders of `overrides` come first in the class path. */
+function jdbc(scheme: string, ...overrides: readonly string[]): Driver {
+  const folders = [...overrides, 'hikari'];
+  const classPath = folders.map((folder) => fetched(`${folder}/*`)).join(':');
+  return {
+    command: ['java', ...QUICK_JVM, '-cp', classPath, source('Hikari.java'), scheme],
+    skip: folders.map(notFetched).find(Boolean) ?? false,
+  };
+}
 const python = (file: string): Driver => ({
   command: ['python3', '-B', source(file)],
   env: { PYTHONPATH: DJANGO_PATH },
@@ -39,6 +44,7 @@ export const DRIVERS = {
   },
   hikari: jdbc('mysql'),
   'mariadb-jdbc': jdbc('mariadb'),
+  'mariadb-jdbc-3': jdbc('mariadb', 'mariadb-jdbc-3'),
   go: {
     command: ['go', 'run', '-C', fetched('go'), source('client.go')],
     env: { GOMODCACHE: fetched('go/modules'), CGO_ENABLED: '0' },

@@ -62,7 +62,9 @@ for name; do
       # the last series that accepts MySQL 8.0
       cached django-6.0 from_pypi Django==6.0.11 ;;
     hikari) cached hikari from_maven com.zaxxer:HikariCP:7.1.0 com.mysql:mysql-connector-j:26.10.0 org.slf4j:slf4j-api:2.0.20 \
-      org.mariadb.jdbc:mariadb-java-client:4.0.0 ;;
+      org.mariadb.jdbc:mariadb-java-client:4.0.0
+      # the last release with the option disableSessionTracking
+      cached mariadb-jdbc-3 from_maven org.mariadb.jdbc:mariadb-java-client:3.5.10 ;;
     # the last series of the client and the adapter
     prisma) cached prisma build_prisma {prisma,@prisma/client,@prisma/adapter-mariadb}@7.10.1 ;;
     go) cached go from_go github.com/go-sql-driver/mysql@v1.11.0 ;;
