@@ -40,7 +40,8 @@ describe('a checksum', { skip: noMysqld || without('current names of statements'
   let copy: Queryable;
 
   async function open({ port }: Outside, user = 'root', password = ''): Promise<Queryable> {
-    const db = await Session.open({ host: '127.0.0.1', port, user, password, timeout: 60_000 });
+    const ssl = { rejectUnauthorized: false };
+    const db = await Session.open({ host: '127.0.0.1', port, user, password, ssl, timeout: 60_000 });
     connections.push(db);
     await prepareSession(db);
     return db;

@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
+import { escape as literal } from 'mysql2';
 import { compareVersions } from '../../../src/mysql/dialect-for-version.ts';
 import { verifyRange } from '../../../src/seed/copy/verify-range.ts';
 import { eventuallyPasses } from '../../support/eventually.ts';
@@ -294,7 +295,7 @@ describe('the copy of a seed', { skip: noMysqld }, () => {
     await target.sql(
       `SET GLOBAL gtid_purged = '${executed}'`,
       `CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = ${source.port}, SOURCE_AUTO_POSITION = 1, SOURCE_SSL = 1`,
-      `START REPLICA USER = '${MOVER.username}' PASSWORD = ${writer.escape(MOVER.password)}`,
+      `START REPLICA USER = '${MOVER.username}' PASSWORD = ${literal(MOVER.password)}`,
     );
     try {
       const [{ all } = {}] = await source.sql('SELECT @@gtid_executed AS `all`');
