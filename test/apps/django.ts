@@ -29,7 +29,7 @@ print(*User.objects.filter(groups__name="readers", date_joined__date="2024-07-02
 
 export const django: Application = {
   name: 'django',
-  skip: FOLDERS.map(notFetched).find(Boolean) ?? false,
+  skip: notFetched(...FOLDERS),
   async install(database) {
     await manage(database, 'migrate', 'auth');
     assert.equal(await signUp(database, 'ana'), 'ana');

@@ -8,9 +8,11 @@ import { TEST_TOOLS } from '../support/tools.ts';
 
 export const fetched = (path: string): string => resolve(TEST_TOOLS, 'apps', path);
 
-/** Returns the reason to skip a test if this application has not been downloaded, or else false. */
-export const notFetched = (name: string): string | false =>
-  !existsSync(fetched(`${name}/.fetched`)) && missing(`${name} (test/env/apps.sh)`);
+/** Returns the reason to skip a test if one of these applications is not downloaded, or else false. */
+export function notFetched(...names: readonly string[]): string | false {
+  const absent = names.find((name) => !existsSync(fetched(`${name}/.fetched`)));
+  return absent !== undefined && missing(`${absent} (test/env/apps.sh)`);
+}
 
 /** Options for a short-lived JVM, which ends before its optimising compiler would pay off. */
 export const QUICK_JVM: readonly string[] = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'];

@@ -25,7 +25,7 @@ function jdbc(scheme: string, ...overrides: readonly string[]): Driver {
   const classPath = folders.map((folder) => fetched(`${folder}/*`)).join(':');
   return {
     command: ['java', ...QUICK_JVM, '-cp', classPath, source('Hikari.java'), scheme],
-    skip: folders.map(notFetched).find(Boolean) ?? false,
+    skip: notFetched(...folders),
   };
 }
 const python = (file: string): Driver => ({
