@@ -32,7 +32,7 @@ const CASES: readonly [Name, setting: string, pin?: PinReason][] = [
   ['pdo', ''],
   ['pdo', 'native'],
 ];
-/** The drivers that here use neither TLS nor the server's RSA public key to send their password. */
+/** The drivers that, with the settings in CASES, use neither TLS nor the server's RSA public key. */
 const WITHOUT_KEY: readonly Name[] = ['mysql2', 'knex', 'prisma', 'mariadb-jdbc', 'mariadb-jdbc-3'];
 const TIMEOUTS: readonly [Name, RegExp][] = [
   ['hikari', /^Statement cancelled due to timeout/],

@@ -63,7 +63,7 @@ for name; do
       cached django-6.0 from_pypi Django==6.0.11 ;;
     hikari) cached hikari from_maven com.zaxxer:HikariCP:7.1.0 com.mysql:mysql-connector-j:26.10.0 org.slf4j:slf4j-api:2.0.20 \
       org.mariadb.jdbc:mariadb-java-client:4.0.0
-      # the last release with the option disableSessionTracking
+      # 3.5.10 is the last release with the option disableSessionTracking, which the pooler's tests cover.
       cached mariadb-jdbc-3 from_maven org.mariadb.jdbc:mariadb-java-client:3.5.10 ;;
     # the last series of the client and the adapter
     prisma) cached prisma build_prisma {prisma,@prisma/client,@prisma/adapter-mariadb}@7.10.1 ;;

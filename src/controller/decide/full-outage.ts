@@ -253,14 +253,19 @@ const starting = (facts: Facts): State =>
   isStartingReplication(facts) ? 'ScalingUp' : stateWithoutGroup(facts);
 
 /**
- * The most users that the operator logs in as before a bootstrap that is no wake, so that an outage does not
- * last longer with hundreds of users. The member's agent logs in as the others within seconds.
+ * The maximum number of users that the operator logs in as before a bootstrap, unless a sleeping Mysql is
+ * waking. Hundreds of logins would prolong an outage. The member's agent logs in as the other users a few
+ * seconds later.
  */
 const MAX_LOGINS = 32;
 
-/** Returns the users whose passwords the server must have cached before clients without TLS reach it. */
+/**
+ * Returns the bootstrap's option `logins`: the users of `spec.users` that the operator logs in as first. A
+ * restart empties the cache of caching_sha2_password, and until a login has refilled it, mysqld refuses a
+ * client that uses neither TLS nor the server's public key.
+ */
 function loginsBefore({ report }: RespondingMember, { users, observed }: Facts) {
-  // A member without transactions has no users yet.
+  // An empty gtid_executed means that the Mysql is new, so its accounts have not been created yet.
   if (!users || report.executed === '') return {};
   return { logins: users.wanted.users.slice(0, observed.sleepRecord ? undefined : MAX_LOGINS) };
 }

@@ -10,7 +10,8 @@ pymysql.install_as_MySQLdb()
 login = {key: environ[f"DB_{key}"] for key in ("HOST", "PORT", "USER", "PASSWORD", "NAME")}
 settings.configure(DATABASES={"default": {"ENGINE": "django.db.backends.mysql", **login}})
 django.setup()
-# Otherwise Django reads the server's version on a connection of its own, which it closes.
+# Connect now. Otherwise Django opens and closes an extra connection to read the server's version, and the
+# test takes a closed connection for a failure of the pooler.
 connection.ensure_connection()
 
 
