@@ -10,9 +10,6 @@ import { anySignal } from '../../util/any-signal.ts';
 import type { CutLinksPort } from '../tasks/find-cut-links.ts';
 import type { PodContext } from './shared-dependencies.ts';
 
-/** The kernel sends the first packet three times within this timeout, so that a lost one does not count. */
-const TIMEOUT_MS = 3_500;
-
 const PEERS =
   'SELECT MEMBER_ID AS uuid, MEMBER_HOST AS host, MEMBER_PORT AS port' +
   ' FROM performance_schema.replication_group_members WHERE MEMBER_ID <> @@server_uuid';
@@ -36,10 +33,10 @@ export const cutLinksPort = ({ server }: PodContext): CutLinksPort => ({
       host: host ?? '',
       port: Number(port),
     })),
-  async isCutOff({ host, port }, signal) {
+  async isCutOff({ host, port }, timeoutMs, signal) {
     const found = await lookup(host).catch(() => undefined);
     if (!found) return false;
-    const limit = anySignal([signal, AbortSignal.timeout(TIMEOUT_MS)]);
+    const limit = anySignal([signal, AbortSignal.timeout(timeoutMs)]);
     // A NetworkPolicy may close one of the ports on purpose, so the link works if either answers.
     return Promise.any([port, adminPortOf(port)].map((one) => knock(found.address, one, limit))).then(
       () => false,

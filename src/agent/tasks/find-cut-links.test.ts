@@ -4,12 +4,12 @@ import { OFFLINE, SECONDARY, TaskRun } from '../../../test/support/agent.ts';
 import { findingCutLinks } from './find-cut-links.ts';
 
 function aMember() {
-  const member = { cutOff: ['b'], probes: 0, queries: 0 };
+  const member = { peers: ['a', 'b'], cutOff: ['b'], probes: 0, queries: 0 };
   const run = new TaskRun((context) =>
     findingCutLinks(context, {
       async peers() {
         member.queries += 1;
-        return ['a', 'b'].map((uuid) => ({ uuid, host: uuid, port: 3306 }));
+        return member.peers.map((uuid) => ({ uuid, host: uuid, port: 3306 }));
       },
       async isCutOff({ uuid }) {
         member.probes += 1;
@@ -38,10 +38,33 @@ test('an expelled member names the peers that it cannot reach until the link wor
 });
 
 test('the probes begin while the member only suspects a peer, so that their result precedes any join', async () => {
-  const { run, cutOff } = aMember();
+  const { member, run, cutOff } = aMember();
   await run.ticks(1, SECONDARY);
   await run.ticks(1, { ...SECONDARY, unreachable: 1 });
   assert.equal(cutOff(), 'b');
+  member.cutOff = [];
   await run.ticks(1, SECONDARY);
+  assert.equal(cutOff(), undefined);
+});
+
+test('a member that has joined across a cut link names the peer until the link works, and then stops probing', async () => {
+  const { member, run, cutOff } = aMember();
+  await run.ticks(1, { ...SECONDARY, state: 'RECOVERING' });
+  assert.equal(cutOff(), 'b');
+  await run.ticks(5, SECONDARY);
+  assert.equal(cutOff(), 'b');
+  member.cutOff = [];
+  await run.ticks(1, SECONDARY);
+  const { probes } = member;
+  await run.ticks(60, SECONDARY);
+  assert.deepEqual([cutOff(), member.probes], [undefined, probes]);
+});
+
+test('a member of the group forgets a silent peer once that is expelled', async () => {
+  const { member, run, cutOff } = aMember();
+  await run.ticks(1, SECONDARY);
+  await run.ticks(1, { ...SECONDARY, unreachable: 1 });
+  member.peers = ['a'];
+  await run.ticks(1, { ...SECONDARY, total: 2 });
   assert.equal(cutOff(), undefined);
 });

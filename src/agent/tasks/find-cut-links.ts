@@ -1,9 +1,19 @@
 /**
- * Publishes the members that this one cannot reach, while it suspects one of them or is out of its group. A
- * server that has been expelled no longer knows the others, so the agent remembers its last group view.
+ * Publishes the members that this one cannot reach. The probes run while it suspects a member or is not
+ * ONLINE, and go on until they find no cut link, because MySQL does not suspect a member that has joined
+ * across one. A server that has been expelled no longer knows the others, so the agent remembers its last
+ * group view.
  */
 import { Background } from './background-runner.ts';
 import type { Context, Task, Tick } from './task-types.ts';
+
+/** The kernel sends the first packet three times within this timeout, so that a lost one does not count. */
+const TIMEOUT_MS = 3_500;
+/**
+ * The timeout while MySQL suspects a member, which has then been silent for five seconds already. It is short
+ * because the operator may join an expelled member again four seconds after the suspicion.
+ */
+const SUSPECTED_TIMEOUT_MS = 1_200;
 
 export interface KnownPeer {
   readonly uuid: string;
@@ -15,10 +25,10 @@ export interface CutLinksPort {
   /** Returns the other members in the server's group view. */
   peers(): Promise<readonly KnownPeer[]>;
   /** Returns true if the peer's name resolves, and no packet comes back from its address. Never rejects. */
-  isCutOff(peer: KnownPeer, signal: AbortSignal): Promise<boolean>;
+  isCutOff(peer: KnownPeer, timeoutMs: number, signal: AbortSignal): Promise<boolean>;
 }
 
-export function findingCutLinks({ publish, remembered }: Context, port: CutLinksPort): Task {
+export function findingCutLinks({ publish, published, remembered }: Context, port: CutLinksPort): Task {
   const known = remembered<readonly KnownPeer[]>('last-peers');
   const probe = new Background();
   let lastView = '';
@@ -29,21 +39,19 @@ export function findingCutLinks({ publish, remembered }: Context, port: CutLinks
     lastView = view;
   }
 
-  async function probePeers(signal: AbortSignal): Promise<void> {
+  async function probePeers(timeoutMs: number, signal: AbortSignal): Promise<void> {
     const peers = known.get() ?? [];
-    const results = await Promise.all(peers.map((peer) => port.isCutOff(peer, signal)));
+    const results = await Promise.all(peers.map((peer) => port.isCutOff(peer, timeoutMs, signal)));
     const uuids = peers.filter((_, index) => results[index]).map(({ uuid }) => uuid);
-    if (!signal.aborted) publish('cut_off_from', uuids.join(' ') || undefined, true);
+    publish('cut_off_from', uuids.join(' ') || undefined, true);
   }
 
   return async (tick) => {
-    if (tick.unreachable > 0 || !['ONLINE', 'RECOVERING'].includes(tick.state)) {
-      lastView = '';
-      if (!probe.isRunning) probe.start(probePeers);
-      return;
-    }
-    probe.cancel();
-    publish('cut_off_from', undefined, true);
-    if (!tick.standalone) await rememberPeers(tick);
+    const isSuspecting = tick.unreachable > 0;
+    if (isSuspecting || !['ONLINE', 'RECOVERING'].includes(tick.state)) lastView = '';
+    else if (!tick.standalone) await rememberPeers(tick);
+    const isDue = isSuspecting || tick.state !== 'ONLINE' || published('cut_off_from') !== undefined;
+    if (isDue && !probe.isRunning)
+      probe.start((signal) => probePeers(isSuspecting ? SUSPECTED_TIMEOUT_MS : TIMEOUT_MS, signal));
   };
 }

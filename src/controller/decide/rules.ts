@@ -198,12 +198,12 @@ export const rules: readonly Rule[] = [
   holdingWhileRowsDiffer,
   // If spec.primary names another member and the primary is too blocked to hand over, force the change.
   leavingBlockedPrimary,
+  // If a member has rejoined by itself and is far behind, let it catch up outside the group.
+  endingAutoRejoin,
   // Report members that cannot reach each other, and start no planned change meanwhile.
   networkDegraded,
   // If new members have no clone donor of their MySQL version, upgrade an existing member.
   upgradingDonor,
-  // If a member has rejoined by itself and is far behind, let it catch up outside the group.
-  endingAutoRejoin,
   // If a clone is clearly faster than the rest of a member's catch-up, clone it.
   cloningSlowJoiner,
   // Wait for the members that are joining the group.

@@ -2,7 +2,9 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { conditionOf } from '../../../src/api/mysql.ts';
+import { eventually } from '../../support/eventually.ts';
 import { noMysqld, without } from '../support/installation.ts';
+import type { Pod } from '../support/pod.ts';
 import { cutLink, markPackets, noPrivateNetwork } from '../support/private-network.ts';
 import { WrittenGroup } from '../support/written-group.ts';
 
@@ -22,6 +24,16 @@ describe('a group whose links can be cut', {
       assert.equal(state, 'NetworkDegraded');
       assert.match(message, text);
     });
+  const leave = (pod: Pod) => pod.sql('STOP GROUP_REPLICATION');
+  const findsCut = (pod: Pod) =>
+    eventually('the agent has found the cut link', 60, async () => {
+      const found = await pod.sql(
+        "SELECT 1 FROM performance_schema.user_variables_by_thread WHERE VARIABLE_NAME = 'agent_cut_off_from' AND VARIABLE_VALUE <> ''",
+      );
+      return found.length > 0;
+    });
+  const groupSize = async () =>
+    (await group.primary.sql('SELECT 1 FROM performance_schema.replication_group_members')).length;
 
   test('when the secondaries cannot reach each other, writes go on, and the status names them', async () => {
     {
@@ -33,11 +45,60 @@ describe('a group whose links can be cut', {
     await group.assertNoRowIsLost();
   });
 
-  test('a member that is expelled for a cut link to the primary stays out until the link works', async () => {
+  // MySQL expels either end of this link or both, and its auto-rejoin may bring them back.
+  test("when the primary's link to a secondary is cut, writes go on, and the status names the two", async () => {
     {
       using _ = cutLink(group.pods[0], group.pods[1]);
+      await group.reconcileUntil('a member is expelled', ({ state }) => {
+        assert.equal(state, 'Joining');
+        assert.ok(group.operator.status()?.members?.some(({ role }) => role === undefined));
+      });
+      await showsCut(/^db-0 and db-1 cannot reach each other/);
+      await group.writesGoOn();
+    }
+    await group.operator.until('Healthy');
+    await group.assertNoRowIsLost();
+  });
+
+  test('a member outside the group stays out until its link to the primary works', async () => {
+    await leave(group.pods[1]);
+    {
+      using _ = cutLink(group.pods[0], group.pods[1]);
+      await findsCut(group.pods[1]);
       await showsCut(/^db-0 and db-1 cannot reach each other.* the group goes on without db-1\.$/);
       await group.writesGoOn();
+      assert.equal(await groupSize(), 2);
+    }
+    await group.operator.until('Healthy');
+    await group.assertNoRowIsLost();
+  });
+
+  test('of two members outside the group that cannot reach each other, only one joins', async () => {
+    // The agents are away meanwhile, so that both remember the whole group, as when two members expel each
+    // other.
+    const secondaries = group.pods.slice(1);
+    for (const pod of secondaries) await pod.stopAgent();
+    for (const pod of secondaries) await leave(pod);
+    {
+      using _ = cutLink(group.pods[1], group.pods[2]);
+      for (const pod of secondaries) pod.startAgent();
+      for (const pod of secondaries) await findsCut(pod);
+      await showsCut(/^db-1 and db-2 cannot reach each other.* the group goes on without db-[12]\.$/);
+      await group.writesGoOn();
+      assert.equal(await groupSize(), 2);
+    }
+    await group.operator.until('Healthy');
+    await group.assertNoRowIsLost();
+  });
+
+  test('the status names a cut link that a member has joined across by itself', async () => {
+    await leave(group.pods[2]);
+    {
+      using _ = cutLink(group.pods[1], group.pods[2]);
+      await group.pods[2].sql('START GROUP_REPLICATION');
+      await showsCut(/^db-1 and db-2 cannot reach each other/);
+      await group.writesGoOn();
+      assert.equal(await groupSize(), 3);
     }
     await group.operator.until('Healthy');
     await group.assertNoRowIsLost();

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { reconcile, three } from '../../../../test/support/agent-values.ts';
-import { uuidOf } from '../../../../test/support/cluster.ts';
+import { NOW, uuidOf } from '../../../../test/support/cluster.ts';
 import { conditionOf } from '../../../api/mysql.ts';
 
 /** Returns a whole group in which db-1 gets no answer from db-2. */
@@ -64,3 +64,45 @@ test('a condition and one Event say that writes have one copy, unless the Mysql 
   for (const cluster of [expelled().status(status), alone().spec({ size: 1 })])
     assert.equal(conditionOf(reconcile(cluster).status, 'SingleCopy'), undefined);
 });
+
+/** Returns a group of db-0 alone, after db-1 and db-2 have expelled each other. */
+const bothExpelled = () => three().inView('view:2', [0], { primary: 0 }).offline(1).offline(2);
+const ONE_CUT = { 1: { cut_off_from: uuidOf(2) }, ...cutOffFrom(1) };
+
+test('only one end of a cut link joins, also if only one of them reports it', () => {
+  for (const agents of [ONE_CUT, cutOffFrom(1)]) {
+    const { acts, message } = reconcile(bothExpelled(), agents);
+    assert.deepEqual(acts, ['join db-1']);
+    assert.match(message, /db-1 and db-2 cannot reach each other/);
+  }
+  assert.deepEqual(reconcile(bothExpelled()).acts, ['join db-1', 'join db-2']);
+});
+
+test('the other end of a cut link gets its turn a minute later, in case the first cannot join', () =>
+  assert.deepEqual(reconcile(bothExpelled(), ONE_CUT, new Date(NOW.getTime() + 60_000)).acts, ['join db-2']));
+
+test('a member stays out while the other end of its cut link joins or recovers', () => {
+  const joining = bothExpelled().offline(2, undefined, { starting: true, joining: true });
+  const recovering = bothExpelled().inView('view:3', [0, 2], { primary: 0, sees: { 2: 'RECOVERING' } });
+  for (const cluster of [joining, recovering]) {
+    const { state, acts } = reconcile(cluster, { 1: ONE_CUT[1] });
+    assert.deepEqual([state, acts.includes('join db-1')], ['Joining', false]);
+  }
+});
+
+test('a member that reaches nobody does not keep another one from joining', () => {
+  const agents = { 1: { cut_off_from: `${uuidOf(0)} ${uuidOf(2)}` }, ...cutOffFrom(1) };
+  for (const more of [{}, { starting: true, joining: true }])
+    assert.ok(reconcile(bothExpelled().offline(1, undefined, more), agents).acts.includes('join db-2'));
+});
+
+test('the status names a cut link that a member has joined across, although MySQL suspects nobody', () => {
+  for (const sees of [{ 2: 'RECOVERING' }, {}]) {
+    const { state, message } = reconcile(three().inView('view:3', [0, 1, 2], { primary: 0, sees }), ONE_CUT);
+    assert.equal(state, 'NetworkDegraded');
+    assert.match(message, /^db-1 and db-2 cannot reach each other/);
+  }
+});
+
+test('the status of an outage names no cut link, because DNS may still have the addresses from before it', () =>
+  assert.doesNotMatch(reconcile(bothExpelled().offline(0), ONE_CUT).message, /reach each other/));

@@ -9,27 +9,48 @@ const DNS_CACHE_MS = 45_000;
 
 /** True if `one` reports that it gets no answer from `other`, although the operator does. */
 function cannotReach(one: MemberView, other: MemberView, at: Date): boolean {
-  if (!one.report || !other.report || !other.steady) return false;
+  if (!one.report || !other.report || other.deleting) return false;
   const { uuid } = other.report;
-  if (one.inGroup) return one.report.peers.some((peer) => peer.uuid === uuid && peer.state === 'UNREACHABLE');
+  const isSuspected = one.report.peers.some((peer) => peer.uuid === uuid && peer.state === 'UNREACHABLE');
+  if (isSuspected && one.inGroup && other.steady) return true;
   const isInDns = at.getTime() - millisOf(other.pod?.metadata.creationTimestamp) > DNS_CACHE_MS;
   return isInDns && (readValue(one.report.agent, 'cut_off_from')?.includes(uuid) ?? false);
 }
 
+/** True if a group exists, and either member reports that it cannot reach the other. */
+export const isLinkCut = (one: MemberView, other: MemberView, { group, at }: Facts): boolean =>
+  group !== undefined && (cannotReach(one, other, at) || cannotReach(other, one, at));
+
 /** Returns each pair of members that cannot reach each other once, with the lower ordinal first. */
-export const cutLinksOf = ({ members, at }: Facts): readonly (readonly [MemberView, MemberView])[] =>
-  members.flatMap((one, index) =>
-    members
+export const cutLinksOf = (facts: Facts): readonly (readonly [MemberView, MemberView])[] =>
+  facts.members.flatMap((one, index) =>
+    facts.members
       .slice(index + 1)
-      .filter((other) => cannotReach(one, other, at) || cannotReach(other, one, at))
+      .filter((other) => isLinkCut(one, other, facts))
       .map((other) => [one, other] as const),
   );
 
+/** True if the member reaches an ONLINE member, which could admit it to the group. */
+export const reachesGroup = (view: MemberView, facts: Facts): boolean =>
+  facts.online.some((other) => !isLinkCut(view, other, facts));
+
 /**
- * True if the member is outside the group, and reaches only some of its members. Those could admit it, and
- * it would then slow their commits or expel the others. A member that reaches none does no harm by trying.
+ * True if the member is outside the group, and reaches only some of the members that are in it or entering
+ * it. Those could admit it, and it would then slow their commits or expel the others. A member that reaches
+ * none does no harm by trying.
  */
-export function reachesOnlySome(view: MemberView, { online, at }: Facts): boolean {
-  const unreached = online.filter((other) => cannotReach(view, other, at));
-  return !view.listed && unreached.length > 0 && unreached.length < online.length;
+export function reachesOnlySome(view: MemberView, facts: Facts): boolean {
+  const present = facts.members.filter(
+    (other) => other.inGroup || (other.report?.joining && reachesGroup(other, facts)),
+  );
+  return !view.listed && reachesGroup(view, facts) && present.some((other) => isLinkCut(view, other, facts));
 }
+
+/**
+ * True if the member is RECOVERING, and cannot reach another member of its group. Under writes, such a member
+ * may not become ONLINE until the link works.
+ */
+export const recoversBesideCutLink = (view: MemberView, facts: Facts): boolean =>
+  view.inGroup &&
+  view.state === 'RECOVERING' &&
+  facts.members.some((other) => other.inGroup && isLinkCut(view, other, facts));

@@ -213,6 +213,14 @@ export const slowDisk: readonly Guard[] = [
     ...linking,
   },
   {
+    name: 'link-one-end-joins',
+    against: 'both ends of a cut link join at once, and slow the group',
+    file: 'src/controller/decide/steps-safe-in-any-state.ts',
+    find: '!awaitsTurnToJoin(view, due, facts)',
+    replace: 'true',
+    ...linking,
+  },
+  {
     name: 'link-pod-stays',
     against: 'a rollout replaces a member that waits for a link, and the new pod joins',
     file: 'src/controller/decide/rolling-out.ts',
