@@ -92,12 +92,12 @@ test('a member stays out while the other end of its cut link joins or recovers',
 
 test('a member that reaches nobody does not keep another one from joining', () => {
   const agents = { 1: { cut_off_from: `${uuidOf(0)} ${uuidOf(2)}` }, ...cutOffFrom(1) };
-  for (const more of [{}, { starting: true, joining: true }])
+  for (const more of [{}, { starting: true, joining: true }] as const)
     assert.ok(reconcile(bothExpelled().offline(1, undefined, more), agents).acts.includes('join db-2'));
 });
 
 test('the status names a cut link that a member has joined across, although MySQL suspects nobody', () => {
-  for (const sees of [{ 2: 'RECOVERING' }, {}]) {
+  for (const sees of [{ 2: 'RECOVERING' }, { 2: 'ONLINE' }] as const) {
     const { state, message } = reconcile(three().inView('view:3', [0, 1, 2], { primary: 0, sees }), ONE_CUT);
     assert.equal(state, 'NetworkDegraded');
     assert.match(message, /^db-1 and db-2 cannot reach each other/);
