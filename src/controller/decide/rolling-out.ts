@@ -11,7 +11,7 @@ import type { Facts } from '../facts/facts.ts';
 import { isServing, type MemberView } from '../facts/member-view.ts';
 import { hasIllVolume } from '../features/disk/decide.ts';
 import { freshestOf } from '../features/lag/decide.ts';
-import { reachesOnlySome } from '../features/links/facts.ts';
+import { isOutsideAndCutFrom } from '../features/links/facts.ts';
 import { isWarming } from '../features/warm-up/facts.ts';
 import type { Conclusion, Rule } from './rule-types.ts';
 import { canSwitchTo, switchTo } from './switching-over.ts';
@@ -35,7 +35,7 @@ export const replacingBroken: Rule = (facts) => {
     // upgrading its data.
     if (facts.group && view.ordinal >= facts.size) return false;
     // Skip a member that waits for a cut link. Its new pod would not know of that link, and would join.
-    if (reachesOnlySome(view, facts)) return false;
+    if (isOutsideAndCutFrom(view, facts.staying, facts)) return false;
     if (!outdated) return isNewest === false && stuck;
     return state === 'NotReady' || (mayTouchRunning && !isServing(view) && !report?.cloning);
   });

@@ -16,7 +16,7 @@ const CLONE_MIB_PER_SECOND = 100;
 /** A catch-up is given this long in any case, and is never given up with less than this to go. */
 const MIN_CATCH_UP_SECONDS = 600;
 /** A member that has rejoined by itself and lacks this many transactions leaves again to catch up. */
-const FAR_BEHIND = 10_000;
+export const FAR_BEHIND = 10_000;
 
 /** Returns how long a clone of the primary would take, or infinity if the size of its data is unknown. */
 function cloneSecondsOf({ primary, spec }: Facts): number {

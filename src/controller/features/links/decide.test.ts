@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { reconcile, three } from '../../../../test/support/agent-values.ts';
-import { NOW, uuidOf } from '../../../../test/support/cluster.ts';
+import { gtids, uuidOf } from '../../../../test/support/cluster.ts';
 import { conditionOf } from '../../../api/mysql.ts';
 
 /** Returns a whole group in which db-1 gets no answer from db-2. */
@@ -78,8 +78,35 @@ test('only one end of a cut link joins, also if only one of them reports it', ()
   assert.deepEqual(reconcile(bothExpelled()).acts, ['join db-1', 'join db-2']);
 });
 
-test('the other end of a cut link gets its turn a minute later, in case the first cannot join', () =>
-  assert.deepEqual(reconcile(bothExpelled(), ONE_CUT, new Date(NOW.getTime() + 60_000)).acts, ['join db-2']));
+test('the end of a cut link that is far behind or has failed to join lets the other one go first', () => {
+  const behind = bothExpelled()
+    .inView('view:2', [0], { primary: 0, executed: gtids('1-900000') })
+    .offline(2, gtids('1-900000'));
+  const refused = bothExpelled().offline(1, undefined, { refused: { times: 1, secondsAgo: 5 } });
+  for (const cluster of [behind, refused]) assert.deepEqual(reconcile(cluster, ONE_CUT).acts, ['join db-2']);
+});
+
+test('a member with a cut link waits while the join of another one still stops its replication', () => {
+  const cluster = () => bothExpelled().busy(1, 'leaving');
+  assert.deepEqual(reconcile(cluster(), ONE_CUT).acts, []);
+  assert.deepEqual(reconcile(cluster()).acts, ['join db-2']);
+});
+
+test('the state stays Joining while both ends of a cut link are already joining', () => {
+  const joining = { starting: true, joining: true } as const;
+  const cluster = bothExpelled().offline(1, undefined, joining).offline(2, undefined, joining);
+  const { state, message, transitional } = reconcile(cluster, ONE_CUT);
+  assert.deepEqual([state, transitional], ['Joining', true]);
+  assert.doesNotMatch(message, /goes on without/);
+});
+
+test('a rollout replaces neither end of a cut link while both are outside the group', () => {
+  const cluster = bothExpelled().pod(1, { outdated: true }).pod(2, { outdated: true });
+  assert.deepEqual(reconcile(cluster, ONE_CUT).acts, ['join db-1']);
+});
+
+test('a cut link between members that have left for a scale-down does not hold it', () =>
+  assert.equal(reconcile(bothExpelled().spec({ size: 1 }), ONE_CUT).state, 'ScalingDown'));
 
 test('a member stays out while the other end of its cut link joins or recovers', () => {
   const joining = bothExpelled().offline(2, undefined, { starting: true, joining: true });

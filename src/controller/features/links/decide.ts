@@ -4,28 +4,40 @@ import { names } from '../../decide/message-parts.ts';
 import type { Rule } from '../../decide/rule-types.ts';
 import type { Facts } from '../../facts/facts.ts';
 import type { MemberView } from '../../facts/member-view.ts';
-import { cutLinksOf, isLinkCut, reachesGroup, reachesOnlySome, recoversBesideCutLink } from './facts.ts';
+import { FAR_BEHIND } from '../catch-up/decide.ts';
+import {
+  cutLinksOf,
+  isLinkCut,
+  mayBeCutFromLeaving,
+  reachesGroup,
+  reachesOnlySome,
+  recoversBesideCutLink,
+} from './facts.ts';
 
-/** For this long, one end of a cut link has the right to join before the other. */
-const TURN_MS = 60_000;
+const isFarBehind = ({ missing }: MemberView): number => Number(missing >= FAR_BEHIND);
+const failedJoinsOf = ({ report }: MemberView): number => report?.refused?.times ?? 0;
 
 /**
- * True if `view` must not join now, because it cannot reach another of the `joiners`, whose turn it is. The
- * turn passes with the time, so that a member that fails to join does not keep the other one out.
+ * True if `view` must not join now, because the other end of its cut link goes first. Of the `joiners`, one
+ * that is far behind or has failed more often goes last, so that it does not keep the other one out.
  */
-export function awaitsTurnToJoin(view: MemberView, joiners: readonly MemberView[], facts: Facts): boolean {
-  const turn = Math.floor(facts.at.getTime() / TURN_MS);
-  const rankOf = (one: MemberView) => (joiners.indexOf(one) + turn) % joiners.length;
-  return joiners.some(
-    (other) => rankOf(other) < rankOf(view) && isLinkCut(view, other, facts) && reachesGroup(other, facts),
+export function yieldsToOtherEnd(view: MemberView, joiners: readonly MemberView[], facts: Facts): boolean {
+  const inOrder = joiners.toSorted(
+    (one, other) => isFarBehind(one) - isFarBehind(other) || failedJoinsOf(one) - failedJoinsOf(other),
   );
+  const earlier = inOrder.slice(0, inOrder.indexOf(view)).filter((other) => reachesGroup(other, facts));
+  return earlier.some((other) => isLinkCut(view, other, facts)) || mayBeCutFromLeaving(view, facts);
 }
+
+/** True if the member stays out of the group until a link works. A join that has begun is not stopped. */
+const waitsForLink = (view: MemberView, facts: Facts): boolean =>
+  !view.report?.joining && reachesOnlySome(view, facts);
 
 /** Returns the status message about cut links, or an empty string if there is none. */
 export function cutLinksMessage(facts: Facts): string {
   const links = cutLinksOf(facts).map((pair) => `${names(pair)} cannot reach each other`);
   if (links.length === 0) return '';
-  const waiting = facts.staying.filter((view) => reachesOnlySome(view, facts));
+  const waiting = facts.staying.filter((view) => waitsForLink(view, facts));
   const wait = waiting.length > 0 ? ` Until then, the group goes on without ${names(waiting)}.` : '';
   return `${links.join('; ')}: repair the network between their nodes.${wait}`;
 }
@@ -38,7 +50,7 @@ export function cutLinksMessage(facts: Facts): string {
 export const networkDegraded: Rule = (facts) => {
   const message = cutLinksMessage(facts);
   const isOnlyFault = facts.staying.every(
-    (view) => view.steady || reachesOnlySome(view, facts) || recoversBesideCutLink(view, facts),
+    (view) => view.steady || waitsForLink(view, facts) || recoversBesideCutLink(view, facts),
   );
   if (!message || !facts.primary || !isOnlyFault) return undefined;
   return notWritable(facts) ?? { state: 'NetworkDegraded', message, transitional: false };

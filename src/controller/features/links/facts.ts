@@ -21,18 +21,27 @@ function cannotReach(one: MemberView, other: MemberView, at: Date): boolean {
 export const isLinkCut = (one: MemberView, other: MemberView, { group, at }: Facts): boolean =>
   group !== undefined && (cannotReach(one, other, at) || cannotReach(other, one, at));
 
-/** Returns each pair of members that cannot reach each other once, with the lower ordinal first. */
-export const cutLinksOf = (facts: Facts): readonly (readonly [MemberView, MemberView])[] =>
-  facts.members.flatMap((one, index) =>
-    facts.members
+/**
+ * Returns each pair of members that cannot reach each other once, with the lower ordinal first. A member that
+ * a scale-down removes no longer counts once it is out of the group.
+ */
+export function cutLinksOf(facts: Facts): readonly (readonly [MemberView, MemberView])[] {
+  const members = facts.members.filter((view) => view.listed || view.ordinal < facts.size);
+  return members.flatMap((one, index) =>
+    members
       .slice(index + 1)
       .filter((other) => isLinkCut(one, other, facts))
       .map((other) => [one, other] as const),
   );
+}
 
 /** True if the member reaches an ONLINE member, which could admit it to the group. */
 export const reachesGroup = (view: MemberView, facts: Facts): boolean =>
   facts.online.some((other) => !isLinkCut(view, other, facts));
+
+/** True if the member is outside a group that could admit it, and cannot reach one of `others`. */
+export const isOutsideAndCutFrom = (view: MemberView, others: readonly MemberView[], facts: Facts): boolean =>
+  !view.listed && reachesGroup(view, facts) && others.some((other) => isLinkCut(view, other, facts));
 
 /**
  * True if the member is outside the group, and reaches only some of the members that are in it or entering
@@ -43,7 +52,19 @@ export function reachesOnlySome(view: MemberView, facts: Facts): boolean {
   const present = facts.members.filter(
     (other) => other.inGroup || (other.report?.joining && reachesGroup(other, facts)),
   );
-  return !view.listed && reachesGroup(view, facts) && present.some((other) => isLinkCut(view, other, facts));
+  return isOutsideAndCutFrom(view, present, facts);
+}
+
+/**
+ * True if the member has a cut link, and its other end may be about to join. The join of an expelled member
+ * begins with STOP GROUP_REPLICATION, during which that member cannot report who it is.
+ */
+export function mayBeCutFromLeaving(view: MemberView, { staying, observed }: Facts): boolean {
+  const isLeaving = ({ name, deleting, disk }: MemberView) =>
+    !deleting &&
+    disk !== 'Stalled' &&
+    observed.reports.some((one) => one.name === name && !one.answered && one.busy === 'leaving');
+  return Boolean(readValue(view.report?.agent, 'cut_off_from')) && staying.some(isLeaving);
 }
 
 /**
