@@ -46,6 +46,11 @@ export interface Member {
    * pool, and lets it serve until that has finished, so the command may have to be repeated.
    */
   readonly isGrowingIntoGroup?: true;
+  /**
+   * True if the reconciler joins this member although its agent reports a cut link. Without it, `join` does
+   * not enter the group while the agent reports one.
+   */
+  readonly hasCutLink?: true;
   /** How `join` gets this member what it lacks before it enters the group. Without it, it enters at once. */
   readonly recovery?: Recovery;
 }

@@ -40,7 +40,7 @@ import { verificationDue } from '../features/backup/desired-recheck-after-mismat
 import { joinerOf } from '../features/catch-up/decide-recovery.ts';
 import { annotateFollowSettings } from '../features/follow/decide.ts';
 import { readersOf } from '../features/lag/decide.ts';
-import { yieldsToOtherEnd } from '../features/links/decide.ts';
+import { withKnownCut, yieldsToOtherEnd } from '../features/links/decide.ts';
 import { reachesOnlySome } from '../features/links/facts.ts';
 import { setUpPooler } from '../features/pooler/decide-setup-and-switchover-announcement.ts';
 import { serviceSelectorPatches } from '../features/sleep/decide-service-selectors.ts';
@@ -251,11 +251,12 @@ const join: Step = (facts, { isRebuilding }) => {
   });
   const cloners = joiners.filter((view) => joinsByClone(view, facts));
   const waiting = cloners.slice(isRebuilding || isCloneUnderWay(facts) ? 0 : 1);
-  return joiners
-    .filter((view) => !waiting.includes(view) && !(isRebuilding && view.catchUp))
-    .filter((view) => joinerOf(view, facts))
-    .filter((view, _, due) => !yieldsToOtherEnd(view, due, facts))
-    .flatMap((view) => joinerOf(view, facts) ?? [])
+  const due = joiners.filter(
+    (view) => !waiting.includes(view) && !(isRebuilding && view.catchUp) && joinerOf(view, facts),
+  );
+  return due
+    .filter((view) => !yieldsToOtherEnd(view, due, facts))
+    .flatMap((view) => joinerOf({ ...view, member: withKnownCut(view) }, facts) ?? [])
     .map((member) => ({ do: 'join', member, seeds }));
 };
 

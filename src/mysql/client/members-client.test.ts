@@ -102,6 +102,35 @@ describe('a member that joins', () => {
   });
 });
 
+describe('a member whose agent reports a cut link', () => {
+  /** Returns true if the join starts Group Replication. The first `silentReads` find no agent's values. */
+  async function starts({ state = 'OFFLINE', more = {}, silentReads = 0, hasJustStopped = false }) {
+    let reads = 0;
+    const published = () =>
+      ++reads > silentReads ? { name: 'cut_off_from', value: SCRIPTED_UUID } : undefined;
+    await using joiner = await scriptedServer('8.4.3', (statement) => {
+      if (statement.includes('user_variables_by_thread')) return published();
+      if (hasJustStopped && statement.includes('MY-011651')) return { 1: '1' };
+      return statement.includes('MEMBER_STATE') ? { id: SCRIPTED_UUID, state } : undefined;
+    });
+    await using seed = await scriptedServer('8.4.3', () => undefined);
+    const members = membersAt(({ ordinal }) => [joiner, seed][ordinal]?.port ?? 0);
+    await members.join({ ...memberAt(0), ...more }, ACCESS, [memberAt(1)], signal);
+    return joiner.reported.includes(START);
+  }
+
+  test('the member joins only if the decision knew of the link, and no STOP has come between', async () => {
+    const more = { hasCutLink: true };
+    const results = [await starts({}), await starts({ more }), await starts({ more, state: 'ERROR' })];
+    assert.deepEqual(results, [false, true, false]);
+  });
+
+  test("a join waits for the agent's values only just after Group Replication has stopped", async () => {
+    assert.equal(await starts({ silentReads: 1, hasJustStopped: true }), false);
+    assert.equal(await starts({ silentReads: 1 }), true);
+  });
+});
+
 test('a member that bootstraps a group uses the MYSQL communication stack, even when its last group used XCom', async () => {
   await using server = await scriptedServer('8.4.3', (statement) => {
     if (statement.endsWith('communication_stack AS stack')) return { stack: 'XCOM' };

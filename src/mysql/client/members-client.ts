@@ -67,6 +67,7 @@ import { quoteText } from '../sql/quote.ts';
 import { Session } from '../sql/session.ts';
 import { adoptForeignKeys, type MemberKeys, readMemberKeys } from './adopt-foreign-keys.ts';
 import { endCatchUp } from './catch-up-channel.ts';
+import { reportsCutLink } from './detect-cut-link.ts';
 import { loadAwareTimeout, MAX_TIMEOUT_FACTOR } from './load-aware-timeout.ts';
 import { agentReachesPeer } from './probe-peer-through-agent.ts';
 import { type Donor, readDonor, recoverOutsideGroup } from './recover-outside-group.ts';
@@ -273,12 +274,7 @@ export class MysqlMembers implements Members {
       const { server, dialect } = session;
       const group = dialect.clone ? await this.#readGroup(seeds, access) : undefined;
       const stack = group && newestStack(dialect) !== 'XCOM' ? group.stack : 'XCOM';
-      await clearError(session);
-      if (canChooseForeignKeys(session.version)) {
-        const isRestarting = await adoptForeignKeys(session, await this.#readKeys(seeds, access));
-        if (isRestarting) return;
-      }
-      if (!(await this.#recover(session, member, access, seeds))) return;
+      if (!(await this.#getReadyToJoin(session, member, access, seeds))) return;
       // Join through the existing members' administrative ports if they replicate on them, so that the join
       // fails if those ports are unreachable. Through an SQL port, the group would admit a member that cannot
       // communicate with the others, and could lose its majority.
@@ -292,6 +288,24 @@ export class MysqlMembers implements Members {
       await endCatchUp(session);
       await start(session);
     });
+  }
+
+  /** Does what must precede a join, and returns true if the member should enter the group now. */
+  async #getReadyToJoin(
+    session: MemberSession,
+    member: Member,
+    access: Access,
+    seeds: readonly Member[],
+  ): Promise<boolean> {
+    const hasStopped = await clearError(session);
+    if (canChooseForeignKeys(session.version)) {
+      const isRestarting = await adoptForeignKeys(session, await this.#readKeys(seeds, access));
+      if (isRestarting) return false;
+    }
+    if (!(await this.#recover(session, member, access, seeds))) return false;
+    // A cut link is left to the next reconcile if this one did not know of it, or if the member at its other
+    // end may have joined during the STOP, which can take a minute.
+    return (member.hasCutLink && !hasStopped) || !(await reportsCutLink(session));
   }
 
   /** Runs the joiner's recovery outside the group, if it has one. Returns true if it should enter now. */
@@ -626,10 +640,12 @@ async function isInGroup(session: MemberSession): Promise<boolean> {
 
 /**
  * Stops Group Replication on a member in ERROR. Until then, such a member refuses to start, to commit a
- * timeline marker and to change its member actions.
+ * timeline marker and to change its member actions. Returns true if the member was in ERROR.
  */
-async function clearError(session: MemberSession): Promise<void> {
-  if ((await ownState(session)) === 'ERROR') await session.server.query(STOP);
+async function clearError(session: MemberSession): Promise<boolean> {
+  const isInError = (await ownState(session)) === 'ERROR';
+  if (isInError) await session.server.query(STOP);
+  return isInError;
 }
 
 const executedOn = async ({ server }: MemberSession): Promise<string> =>

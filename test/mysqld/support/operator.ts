@@ -131,6 +131,7 @@ function onRealServers(pods: readonly Pod[], front: Front): Members {
   const real = (member: Member): Member => ({
     ...podOf(member).member,
     ...(member.isAdminPortClosed && { isAdminPortClosed: true }),
+    ...(member.hasCutLink && { hasCutLink: true }),
     ...(member.recovery && { recovery: member.recovery }),
     ...(member.isGrowingIntoGroup && { isGrowingIntoGroup: true }),
   });

@@ -86,10 +86,12 @@ test('the end of a cut link that is far behind or has failed to join lets the ot
   for (const cluster of [behind, refused]) assert.deepEqual(reconcile(cluster, ONE_CUT).acts, ['join db-2']);
 });
 
-test('a member with a cut link waits while the join of another one still stops its replication', () => {
-  const cluster = () => bothExpelled().busy(1, 'leaving');
-  assert.deepEqual(reconcile(cluster(), ONE_CUT).acts, []);
-  assert.deepEqual(reconcile(cluster()).acts, ['join db-2']);
+test('the command to join says whether the decision knew of a cut link', () => {
+  const flags = (agents = {}) =>
+    reconcile(expelled(), agents).actions.flatMap((one) =>
+      one.do === 'join' ? [one.member.hasCutLink] : [],
+    );
+  assert.deepEqual([flags(), flags(cutOffFrom(0, 1))], [[undefined], [true]]);
 });
 
 test('the state stays Joining while both ends of a cut link are already joining', () => {

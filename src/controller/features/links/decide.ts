@@ -1,18 +1,13 @@
 /** Reports members that cannot reach each other, and holds joins and planned changes meanwhile. */
+import { readValue } from '../../../mysql/agent-protocol/agent-published-values.ts';
+import type { Member } from '../../../mysql/members-interface.ts';
 import { notWritable } from '../../decide/member-cannot-commit.ts';
 import { names } from '../../decide/message-parts.ts';
 import type { Rule } from '../../decide/rule-types.ts';
 import type { Facts } from '../../facts/facts.ts';
-import type { MemberView } from '../../facts/member-view.ts';
+import type { MemberView, RespondingMember } from '../../facts/member-view.ts';
 import { FAR_BEHIND } from '../catch-up/decide.ts';
-import {
-  cutLinksOf,
-  isLinkCut,
-  mayBeCutFromLeaving,
-  reachesGroup,
-  reachesOnlySome,
-  recoversBesideCutLink,
-} from './facts.ts';
+import { cutLinksOf, isLinkCut, reachesGroup, reachesOnlySome, recoversBesideCutLink } from './facts.ts';
 
 const isFarBehind = ({ missing }: MemberView): number => Number(missing >= FAR_BEHIND);
 const failedJoinsOf = ({ report }: MemberView): number => report?.refused?.times ?? 0;
@@ -26,8 +21,12 @@ export function yieldsToOtherEnd(view: MemberView, joiners: readonly MemberView[
     (one, other) => isFarBehind(one) - isFarBehind(other) || failedJoinsOf(one) - failedJoinsOf(other),
   );
   const earlier = inOrder.slice(0, inOrder.indexOf(view)).filter((other) => reachesGroup(other, facts));
-  return earlier.some((other) => isLinkCut(view, other, facts)) || mayBeCutFromLeaving(view, facts);
+  return earlier.some((other) => isLinkCut(view, other, facts));
 }
+
+/** Returns the member for the command `join`, which must know whether the decision has allowed for a cut. */
+export const withKnownCut = ({ member, report }: RespondingMember): Member =>
+  readValue(report.agent, 'cut_off_from') ? { ...member, hasCutLink: true } : member;
 
 /** True if the member stays out of the group until a link works. A join that has begun is not stopped. */
 const waitsForLink = (view: MemberView, facts: Facts): boolean =>

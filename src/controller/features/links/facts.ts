@@ -5,7 +5,7 @@ import type { Facts } from '../../facts/facts.ts';
 import type { MemberView } from '../../facts/member-view.ts';
 
 /** For this long after a pod was created, DNS may still give the other members its predecessor's address. */
-const DNS_CACHE_MS = 45_000;
+export const DNS_CACHE_MS = 45_000;
 
 /** True if `one` reports that it gets no answer from `other`, although the operator does. */
 function cannotReach(one: MemberView, other: MemberView, at: Date): boolean {
@@ -53,18 +53,6 @@ export function reachesOnlySome(view: MemberView, facts: Facts): boolean {
     (other) => other.inGroup || (other.report?.joining && reachesGroup(other, facts)),
   );
   return isOutsideAndCutFrom(view, present, facts);
-}
-
-/**
- * True if the member has a cut link, and its other end may be about to join. The join of an expelled member
- * begins with STOP GROUP_REPLICATION, during which that member cannot report who it is.
- */
-export function mayBeCutFromLeaving(view: MemberView, { staying, observed }: Facts): boolean {
-  const isLeaving = ({ name, deleting, disk }: MemberView) =>
-    !deleting &&
-    disk !== 'Stalled' &&
-    observed.reports.some((one) => one.name === name && !one.answered && one.busy === 'leaving');
-  return Boolean(readValue(view.report?.agent, 'cut_off_from')) && staying.some(isLeaving);
 }
 
 /**

@@ -221,6 +221,14 @@ export const slowDisk: readonly Guard[] = [
     ...linking,
   },
   {
+    name: 'link-checked-again',
+    against: 'a join that was decided before a long STOP enters the group across a cut link',
+    file: 'src/mysql/client/members-client.ts',
+    find: '!(await reportsCutLink(session))',
+    replace: 'true',
+    killers: ['src/mysql/client/members-client.test.ts'],
+  },
+  {
     name: 'link-pod-stays',
     against: 'a rollout replaces a member that waits for a link, and the new pod joins',
     file: 'src/controller/decide/rolling-out.ts',
