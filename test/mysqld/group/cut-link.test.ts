@@ -121,10 +121,10 @@ describe('a group whose links can be cut', {
     await leave(group.pods[2]);
     {
       using _ = cutLink(group.pods[1], group.pods[2]);
+      // This fails unless the group admits the member. MySQL may later expel either end, or keep both.
       await group.pods[2].sql('START GROUP_REPLICATION');
       await showsCut(/^db-1 and db-2 cannot reach each other/);
       await group.writesGoOn();
-      assert.equal(await groupSize(), 3);
     }
     await group.operator.until('Healthy');
     await group.assertNoRowIsLost();
