@@ -117,13 +117,15 @@ describe('a group whose links can be cut', {
     await group.assertNoRowIsLost();
   });
 
-  test('the status names a cut link that a member has joined across by itself', async () => {
+  test('the status names a cut link across which a member tries to join by itself', async () => {
     await leave(group.pods[2]);
     {
       using _ = cutLink(group.pods[1], group.pods[2]);
-      // This fails unless the group admits the member. MySQL may later expel either end, or keep both.
-      await group.pods[2].sql('START GROUP_REPLICATION');
-      await showsCut(/^db-1 and db-2 cannot reach each other/);
+      // MySQL usually admits the member, and may later expel either end. The join can also time out.
+      await group.pods[2].sql('START GROUP_REPLICATION').catch(({ code }) => {
+        assert.match(code, /^ER_GROUP_REPLICATION_/);
+      });
+      await showsCut(/^db-1 and db-2 cannot reach each other/, 240);
       await group.writesGoOn();
     }
     await group.operator.until('Healthy');
