@@ -58,7 +58,6 @@ describe('the documented installs with npm', { concurrency: 2 }, () => {
           ...USER_ENV,
           PATH: [join(prefix, 'bin'), bin, USER_ENV.PATH].join(delimiter),
           npm_config_prefix: prefix,
-          npm_config_prefer_offline: 'true',
           npm_config_audit: 'false',
         };
         return (await promisify(execFile)('sh', ['-ec', script], { cwd, env })).stdout;

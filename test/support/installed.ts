@@ -26,6 +26,6 @@ export const runIn = async (cwd: string, command: string, ...args: readonly stri
 export async function installIn(folder: string): Promise<readonly string[]> {
   const tarball = (await runIn(ROOT, 'npm', 'pack', '--silent', '--pack-destination', folder)).trim();
   writeFileSync(join(folder, 'package.json'), '{}');
-  await runIn(folder, 'npm', 'install', '--prefer-offline', '--no-audit', `./${tarball}`);
+  await runIn(folder, 'npm', 'install', '--no-audit', `./${tarball}`);
   return (await runIn(folder, 'tar', '-tzf', tarball)).trim().split('\n');
 }
