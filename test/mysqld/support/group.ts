@@ -12,6 +12,7 @@ import { eventually } from '../../support/eventually.ts';
 import { CERTIFICATES } from '../../support/pair.ts';
 import { INSTALLED, type Installation } from './installation.ts';
 import { freePorts, Pod, podFolder, removeFolder } from './pod.ts';
+import { saveLogs } from './server-logs.ts';
 import { sharedTemplate } from './template.ts';
 
 export const ROOT_PASSWORD = 'the root’s "own" $word';
@@ -135,6 +136,7 @@ export class Machine implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     for (const pod of this.#pods) await pod.kill();
     await removeFolder(this.folder);
+    saveLogs(this.#pods);
   }
 }
 
