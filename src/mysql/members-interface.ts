@@ -569,11 +569,14 @@ export interface Members {
 
   /**
    * Starts replication on this member, so that it joins the others. With `Member.recovery`, it first gets
-   * what it lacks outside the group.
+   * what it lacks outside the group. Does nothing while another reconciler joins or rebuilds the member.
    */
   join(member: Member, access: Access, seeds: readonly Member[], signal: AbortSignal): Promise<void>;
 
-  /** Replaces all data of `member` by a clone of `donor`. The member restarts and is OFFLINE afterwards. */
+  /**
+   * Replaces all data of `member` by a clone of `donor`. The member restarts and is OFFLINE afterwards. Does
+   * nothing while another reconciler joins or rebuilds the member.
+   */
   rebuild(member: Member, access: Access, donor: Member, signal: AbortSignal): Promise<void>;
 
   /**

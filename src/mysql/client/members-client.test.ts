@@ -35,6 +35,12 @@ const memberAt = (ordinal: number): Member => ({
 const membersAt = (portOf: (member: Member) => number) =>
   new MysqlMembers({ portOf, deadline: 20_000, timeout: 20_000 });
 
+/** Starts a fake server on which no other reconciler holds the lock of joins and rebuilds. */
+const unlockedServer = (version: string, answer?: Parameters<typeof scriptedServer>[1]) =>
+  scriptedServer(version, (statement) =>
+    statement.endsWith(' AS locked') ? { locked: '1' } : answer?.(statement),
+  );
+
 /** True for statements that change the server, as opposed to queries. */
 const isOfInterest = (statement: string) => /^(SET GLOBAL|CHANGE|START|STOP|CLONE)/.test(statement);
 
@@ -49,7 +55,7 @@ async function join(
   stacks: readonly [string, string] = ['MYSQL', 'MYSQL'],
 ): Promise<readonly string[]> {
   const start = (version: string, stack: string) =>
-    scriptedServer(version, (statement) =>
+    unlockedServer(version, (statement) =>
       statement.endsWith('communication_stack AS stack') ? { stack } : undefined,
     );
   await using first = await start(joiner, stacks[0]);
@@ -108,7 +114,7 @@ describe('a member whose agent reports a cut link', () => {
     let reads = 0;
     const published = () =>
       ++reads > silentReads ? { name: 'cut_off_from', value: SCRIPTED_UUID } : undefined;
-    await using joiner = await scriptedServer('8.4.3', (statement) => {
+    await using joiner = await unlockedServer('8.4.3', (statement) => {
       if (statement.includes('user_variables_by_thread')) return published();
       if (hasJustStopped && statement.includes('MY-011651')) return { 1: '1' };
       return statement.includes('MEMBER_STATE') ? { id: SCRIPTED_UUID, state } : undefined;
@@ -166,7 +172,7 @@ test("a member uses mysqld's admin port for Group Replication traffic, and falls
 const asksForEndpoint = (statement: string) =>
   statement.startsWith('SELECT IF(@@global.group_replication_local_address');
 const aSeed = (address?: string) =>
-  scriptedServer('8.4.3', (statement) => {
+  unlockedServer('8.4.3', (statement) => {
     if (statement.includes('communication_stack')) return { stack: 'MYSQL' };
     return address && asksForEndpoint(statement) ? { address } : undefined;
   });
@@ -181,7 +187,7 @@ test('a joining member uses only the seeds on the administrative port when some 
 });
 
 test('a rebuild clones from the address and port that the donor serves, and stops nothing if the donor does not respond', async () => {
-  await using member = await scriptedServer('8.4.3');
+  await using member = await unlockedServer('8.4.3');
   await using donor = await scriptedServer('8.4.3', (statement) =>
     statement.endsWith(' AS admin') ? { admin: '1' } : undefined,
   );
@@ -194,6 +200,17 @@ test('a rebuild clones from the address and port that the donor serves, and stop
     member.reported.at(-1),
     `CLONE INSTANCE FROM 'r'@'127.0.0.1':${adminPortOf(donor.port)} IDENTIFIED BY 's' REQUIRE SSL`,
   );
+});
+
+test('a join and a rebuild change nothing on a member while another reconciler joins or rebuilds it', async () => {
+  await using member = await scriptedServer('8.4.3', (statement) =>
+    statement.endsWith(' AS locked') ? { locked: '0' } : undefined,
+  );
+  await using donor = await aSeed();
+  const members = membersAt(({ ordinal }) => [member, donor][ordinal]?.port ?? assert.fail());
+  await members.rebuild(memberAt(0), ACCESS, memberAt(1), signal);
+  await members.join(memberAt(0), ACCESS, [memberAt(1)], signal);
+  assert.deepEqual(member.reported.filter(isOfInterest), []);
 });
 
 async function relaysTo(target: number, ports: readonly number[]): Promise<AsyncDisposable> {

@@ -71,6 +71,7 @@ import { reportsCutLink } from './detect-cut-link.ts';
 import { loadAwareTimeout, MAX_TIMEOUT_FACTOR } from './load-aware-timeout.ts';
 import { agentReachesPeer } from './probe-peer-through-agent.ts';
 import { type Donor, readDonor, recoverOutsideGroup } from './recover-outside-group.ts';
+import { takeRecoveryLock } from './recovery-lock.ts';
 
 export interface MysqlMembersOptions {
   /** Returns a member's SQL port. Tests with several servers on one host give each its own. */
@@ -297,6 +298,7 @@ export class MysqlMembers implements Members {
     access: Access,
     seeds: readonly Member[],
   ): Promise<boolean> {
+    if (!(await takeRecoveryLock(session))) return false;
     const hasStopped = await clearError(session);
     if (canChooseForeignKeys(session.version)) {
       const isRestarting = await adoptForeignKeys(session, await this.#readKeys(seeds, access));
@@ -339,6 +341,7 @@ export class MysqlMembers implements Members {
       const source = await this.#readDonor(donor, access).catch((cause: unknown) => {
         throw new Retryable(`cannot clone ${donor.name}, because it could not be queried`, { cause });
       });
+      if (!(await takeRecoveryLock(session))) return;
       await server.query(`SET ${lockTimeoutFor('stopMember')}`);
       await server.query(STOP);
       await endCatchUp(session, { isUrgent: true });

@@ -7,8 +7,26 @@ const killers = ['src/controller/features/catch-up/decide.test.ts'];
 const erasing = { file: 'src/controller/features/catch-up/decide.ts', killers };
 const choosing = { file: 'src/controller/features/catch-up/decide-recovery.ts', killers };
 const warming = { killers: ['src/controller/features/warm-up/decide.test.ts'] };
+const locking = {
+  file: 'src/mysql/client/members-client.ts',
+  killers: ['src/mysql/client/members-client.test.ts'],
+};
 
 export const catchUp: readonly Guard[] = [
+  {
+    name: 'rebuild-takes-lock',
+    against: "a second reconciler's rebuild makes a clone fail after it has begun to drop the data",
+    ...locking,
+    find: 'if (!(await takeRecoveryLock(session))) return;',
+    replace: '',
+  },
+  {
+    name: 'join-takes-lock',
+    against: "a second reconciler's join writes to a member that is being cloned",
+    ...locking,
+    find: 'if (!(await takeRecoveryLock(session))) return false;',
+    replace: '',
+  },
   {
     name: 'catch-up-one-clone',
     against: 'a member that is slower than the primary is erased again and again',
