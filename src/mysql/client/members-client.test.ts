@@ -203,9 +203,10 @@ test('a rebuild clones from the address and port that the donor serves, and stop
 });
 
 test('a join and a rebuild change nothing on a member while another reconciler joins or rebuilds it', async () => {
-  await using member = await scriptedServer('8.4.3', (statement) =>
-    statement.endsWith(' AS locked') ? { locked: '0' } : undefined,
-  );
+  await using member = await scriptedServer('8.4.3', (statement) => {
+    if (statement.endsWith(' AS locked')) return { locked: '0' };
+    return statement.endsWith(' AS held') ? { held: '1' } : undefined;
+  });
   await using donor = await aSeed();
   const members = membersAt(({ ordinal }) => [member, donor][ordinal]?.port ?? assert.fail());
   await members.rebuild(memberAt(0), ACCESS, memberAt(1), signal);
