@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { OFFLINE, SECONDARY, TaskRun } from '../../../test/support/agent.ts';
+import { OFFLINE, PRIMARY, SECONDARY, TaskRun } from '../../../test/support/agent.ts';
 import { findingCutLinks } from './find-cut-links.ts';
 
 function aMember() {
@@ -66,5 +66,24 @@ test('a member of the group forgets a silent peer once that is expelled', async 
   await run.ticks(1, { ...SECONDARY, unreachable: 1 });
   member.peers = ['a'];
   await run.ticks(1, { ...SECONDARY, total: 2 });
+  assert.equal(cutOff(), undefined);
+});
+
+test('a member that leaves its group between the status query and the query for its peers still probes them', async () => {
+  const { member, run, cutOff } = aMember();
+  await run.ticks(1, SECONDARY);
+  member.peers = [];
+  await run.ticks(1, { ...SECONDARY, connection: SECONDARY.connection + 1 });
+  assert.equal(member.queries, 2);
+  await run.ticks(1, OFFLINE);
+  assert.equal(cutOff(), 'b');
+});
+
+test('the only member of a group does not name its former peers', async () => {
+  const { member, run, cutOff } = aMember();
+  await run.ticks(1, SECONDARY);
+  await run.ticks(1, OFFLINE);
+  member.peers = [];
+  await run.ticks(1, { ...PRIMARY, total: 1 });
   assert.equal(cutOff(), undefined);
 });

@@ -2,7 +2,7 @@
  * Publishes the members that this one cannot reach. The probes run while it suspects a member or is not
  * ONLINE, and go on until they find no cut link, because MySQL does not suspect a member that has joined
  * across one. A server that has been expelled no longer knows the others, so the agent remembers its last
- * group view.
+ * group view that had other members.
  */
 import { Background } from './background-runner.ts';
 import type { Context, Task, Tick } from './task-types.ts';
@@ -35,12 +35,17 @@ export function findingCutLinks({ publish, published, remembered }: Context, por
 
   async function rememberPeers({ connection, total, onlinePeers }: Tick): Promise<void> {
     const view = `${connection} ${total} ${onlinePeers}`;
-    if (view !== lastView) known.set(await port.peers());
+    if (view === lastView) return;
+    const peers = await port.peers();
+    // Ignore an empty view, because the server may have left its group since this tick's status was read.
+    if (peers.length > 0) known.set(peers);
     lastView = view;
   }
 
-  async function probePeers(timeoutMs: number, signal: AbortSignal): Promise<void> {
-    const peers = known.get() ?? [];
+  async function probePeers({ state, total, unreachable }: Tick, signal: AbortSignal): Promise<void> {
+    const isOnlyMember = state === 'ONLINE' && total === 1;
+    const peers = isOnlyMember ? [] : (known.get() ?? []);
+    const timeoutMs = unreachable > 0 ? SUSPECTED_TIMEOUT_MS : TIMEOUT_MS;
     const results = await Promise.all(peers.map((peer) => port.isCutOff(peer, timeoutMs, signal)));
     const uuids = peers.filter((_, index) => results[index]).map(({ uuid }) => uuid);
     publish('cut_off_from', uuids.join(' ') || undefined, true);
@@ -51,7 +56,6 @@ export function findingCutLinks({ publish, published, remembered }: Context, por
     if (isSuspecting || !['ONLINE', 'RECOVERING'].includes(tick.state)) lastView = '';
     else if (!tick.standalone) await rememberPeers(tick);
     const isDue = isSuspecting || tick.state !== 'ONLINE' || published('cut_off_from') !== undefined;
-    if (isDue && !probe.isRunning)
-      probe.start((signal) => probePeers(isSuspecting ? SUSPECTED_TIMEOUT_MS : TIMEOUT_MS, signal));
+    if (isDue && !probe.isRunning) probe.start((signal) => probePeers(tick, signal));
   };
 }
