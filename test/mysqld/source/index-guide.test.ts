@@ -185,6 +185,15 @@ describe('the guide to a search index', { skip: noMysqld || without('sources', '
     await hasNoWarning(guide);
   });
 
+  test('has the event sent again if the index opens right after it has refused a put', async () => {
+    await using opening = createServer(({ method }, response) =>
+      response.writeHead(method === 'PUT' ? 400 : 200).end('index_closed_exception'),
+    );
+    using running = await startFunction(`${await listening(opening)}/orders`);
+    const body = JSON.stringify({ op: 'c', key: { id: 1 }, after: { id: 1 } });
+    assert.equal((await fetch(running.url, { method: 'POST', body })).status, 500);
+  });
+
   test('has the event sent again after a 429, a 5xx, a refused login or a wrong URL', async () => {
     const key = { id: 1 };
     const [put, remove] = [
