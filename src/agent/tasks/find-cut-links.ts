@@ -37,7 +37,8 @@ export function findingCutLinks({ publish, published, remembered }: Context, por
     const view = `${connection} ${total} ${onlinePeers}`;
     if (view === lastView) return;
     const peers = await port.peers();
-    // Ignore an empty view, because the server may have left its group since this tick's status was read.
+    // The agent keeps its list if the server names no other member. The server may have left its group since
+    // the agent read its state, and the agent must then probe the links to its former peers.
     if (peers.length > 0) known.set(peers);
     lastView = view;
   }

@@ -1,7 +1,8 @@
 /**
- * The lock that lets only one reconciler at a time join or rebuild a member. A report shows a clone only once
- * it has begun, so a second reconciler may send its own command just before. That command would turn
- * super_read_only on, and the first clone would fail after it had begun to drop the member's data.
+ * The lock that lets only one reconciler at a time join or rebuild a member. A clone shows in
+ * performance_schema only once it has begun, so a second reconciler may decide on its own clone just before.
+ * MySQL refuses that one, and the second reconciler turns super_read_only back on. Without the lock, the
+ * first clone would then fail after it had begun to drop the member's data.
  */
 import { OPERATOR_USER } from '../../api/operator-account-names.ts';
 import type { MemberSession } from '../sql/member-session.ts';
