@@ -1,4 +1,4 @@
-/** Turns a simulated member's state into the query results that src/mysql/report/read-report.ts expects. */
+/** Turns a simulated member's state into the query results that the reconciler's SQL client expects. */
 import type { SuccessfulReport } from '../../src/mysql/members-interface.ts';
 import type { Row } from '../support/mysql-wire.ts';
 
@@ -55,6 +55,8 @@ const QUERIES: readonly (readonly [string, (report: SuccessfulReport) => readonl
   ['AS binlog_format', () => [{ ...SETTINGS, waiting: '0' }]],
   ['SHOW BINARY LOG STATUS', () => [{ Binlog_Do_DB: '', Binlog_Ignore_DB: '' }]],
   ['AS only_local', () => [{ counts: '1', only_local: null }]],
+  // The lock for joins and rebuilds is always free, because the benchmark runs only one reconciler.
+  ['AS locked', () => [{ locked: '1' }]],
 ];
 
 /**
