@@ -1,8 +1,11 @@
 /** Runs a fixed sample of the simulated fault scenarios. `npm run plans` runs all of them. */
 import assert from 'node:assert/strict';
 import { before, describe, test } from 'node:test';
+import { textAt } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { KINDS } from '../scenarios/kinds.ts';
+import { check } from '../scenarios/run.ts';
 import { WORKLOADS } from '../scenarios/workloads.ts';
+import type { Perturbation } from '../scenarios/world.ts';
 import { runSample } from './pool.ts';
 import { kindIn, workloadIn } from './sample.ts';
 import type { Sampled } from './sample-worker.ts';
@@ -35,4 +38,21 @@ describe(`a sample of ${SCENARIOS} scenarios`, () => {
       [],
     );
   });
+});
+
+test('a backup whose pod is deleted before its result is read restores every write, and the status recovers with the retry after an hour', async () => {
+  const lines: string[] = [];
+  const deleteFinishedPod: Perturbation = {
+    reconcile(_number, _ref, world) {
+      const { api } = world.cluster;
+      const pods = api.list(api.kindOf('v1', 'Pod'));
+      if (pods.some((pod) => textAt(pod, 'status', 'phase') === 'Succeeded')) world.loseJobs();
+    },
+  };
+  const faults = await check('given-up', {
+    perturbations: [deleteFinishedPod],
+    trace: (line) => lines.push(line),
+  });
+  assert.deepEqual(faults, []);
+  assert.ok(lines.some((line) => line.includes('an hour passes')));
 });

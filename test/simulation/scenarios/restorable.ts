@@ -14,18 +14,18 @@ import type { World } from './world.ts';
 
 /**
  * Reports the transactions that a restore of a Protected Mysql would lack, and those that were purged before
- * they were archived.
+ * they were archived. With `all`, it also checks the Mysqls that are not Protected.
  */
-export async function notRestorable(world: World): Promise<string[]> {
+export async function notRestorable(world: World, { all = false } = {}): Promise<string[]> {
   const missing: string[] = [];
   for (const mysql of world.mysqls() as unknown as Mysql[]) {
     const ref = refOf(mysql);
     const primary = world.primary(ref);
-    if (!primary || !isArchived(mysql) || !isProtected(mysql)) continue;
+    if (!primary || !isArchived(mysql) || !(all || isProtected(mysql))) continue;
     const lost = formatGtidSet(
       subtract(primary.volume.executed, await restorable(mysql, world.cluster.buckets, world)),
     );
-    if (lost) missing.push(`${refKey(ref)} says that it is protected, but a restore would lack ${lost}`);
+    if (lost) missing.push(`${refKey(ref)} must be restorable, but a restore would lack ${lost}`);
   }
   for (const { pod, mysql, purged, buckets } of world.purges.filter(({ mysql }) => isArchived(mysql))) {
     const lost = formatGtidSet(subtract(purged, await restorable(mysql, buckets, world)));

@@ -5,6 +5,7 @@
 
 import { AgentSteps } from './agent-faults.ts';
 import type { Step } from './archivist.ts';
+import { awaitsBackupRetry, passRetryDelay, withBackupRetry } from './backup-retry.ts';
 import { endState } from './mask.ts';
 import { type Baseline, countsOf, faultsOf, timelinesOf } from './oracles.ts';
 import type { Rest } from './rest.ts';
@@ -94,7 +95,15 @@ export async function check(name: string, options: RunOptions): Promise<string[]
   // failing until it has run for a minute, and only a resync clears that.
   if (options.perturbations?.some(({ agent }) => agent)) await world.run(END);
   const restless = await rested(world);
-  const faults = [...faultsOf(world, workload, baseline), ...(await notRestorable(world))];
+  const isRetried = awaitsBackupRetry(world);
+  if (isRetried) {
+    // The backup whose result is lost must already restore every write, before its retry.
+    restless.push(...(await notRestorable(world, { all: true })));
+    await passRetryDelay(world);
+    restless.push(...(await rested(world)));
+  }
+  const expected = isRetried ? withBackupRetry(baseline) : baseline;
+  const faults = [...faultsOf(world, workload, expected), ...(await notRestorable(world))];
   return [...restless, ...faults, ...(await replayed(world))];
 }
 

@@ -126,6 +126,8 @@ export class World {
   /** The requests that the archiver made while the scenario's steps ran. */
   readonly steps: Step[] = [];
   reconciles = 0;
+  /** True if a fault has deleted the pod of a successful Job, and with it the Job's result. */
+  hasLostJobResult = false;
   /** The indexes of the reconciles that began after a Kubernetes object or a member had changed. */
   readonly fresh: number[] = [];
   /** A message for each guarantee that the operator violated. A scenario fails unless this stays empty. */
@@ -259,6 +261,7 @@ export class World {
     for (const pod of api.list(kind)) {
       if (!textAt(pod, 'metadata', 'labels', LABEL.job)) continue;
       this.trace(`!!    ${nameOf(pod)} is gone`);
+      this.hasLostJobResult ||= textAt(pod, 'status', 'phase') === 'Succeeded';
       api.delete(kind, namespaceOf(pod), nameOf(pod), { gracePeriodSeconds: 0 });
     }
   }
