@@ -4,13 +4,14 @@
  */
 import assert from 'node:assert/strict';
 import { conditionOf } from '../../../src/api/mysql.ts';
+import { LABEL } from '../../../src/api/object-names-labels-and-ports.ts';
 import { RELEASED } from '../../support/release.ts';
 import { noFalseDifference } from '../../workload/oracles.ts';
 import { foundEqual } from '../support/comparison.ts';
 import { type E2eTest, e2eTest } from '../support/e2e.ts';
 import { functionOf, KNATIVE_SERVICE } from '../support/guide-function.ts';
 import { pollCluster } from '../support/kubectl.ts';
-import { local, podsOf, primaryOf } from '../support/members.ts';
+import { local, podsOf } from '../support/members.ts';
 import { suite } from '../support/names.ts';
 import { install, resyncNow } from '../support/operator.ts';
 import { realMysql } from '../support/samples.ts';
@@ -48,8 +49,14 @@ class Orders {
     this.#at = at;
   }
 
+  /**
+   * Runs SQL on the pod that the Service selects. The status names no primary after a reconcile in which the
+   * members answered too late, as can happen to a new reconciler on a busy node, while clients go on writing.
+   */
   async sql(text: string): Promise<string> {
-    return local(this.#at, await primaryOf(this.#at, 'shop'), text);
+    const [primary, ...others] = await this.#at.list('pod', `${LABEL.role}=primary`);
+    assert.ok(primary && others.length === 0, 'exactly one pod must have the label of the primary');
+    return local(this.#at, primary.metadata.name, text);
   }
 
   async add(): Promise<void> {
