@@ -8,9 +8,13 @@ import { realMysql } from '../support/samples.ts';
 
 /** Runs a statement through a Service, as an application does, with the mysql client in a member's pod. */
 const sql = (at: E2eTest, name: string, statement: string, service = name): Promise<string> => {
-  const client = `mysql --no-defaults -h ${service} -uroot -p"$(</etc/mysql-credentials/root-password)" -NBe "$1" 2>/dev/null`;
+  const client = `MYSQL_PWD=$(</etc/mysql-credentials/root-password) mysql --no-defaults -h ${service} -uroot -NBe "$1"`;
   return at.kubectl('exec', `${name}-0`, '-c', 'mysqld', '--', 'bash', '-c', client, 'bash', statement);
 };
+
+/** Waits until a Service accepts a login, because kube-proxy may learn of a new pod just after `Healthy`. */
+const untilRouted = (at: E2eTest, name: string, service = name) =>
+  pollCluster(`a login through ${service}`, 10, () => sql(at, name, 'SELECT 1', service).then(() => true));
 
 const rolesOf = async (at: E2eTest, name: string) => {
   const pods = await at.list('pod', `mysql.example.com/cluster=${name}`);
@@ -29,6 +33,7 @@ describe('a cluster of real servers', { concurrency: 1 }, () => {
       await at.apply(realMysql('m'));
       await at.until('m', 'Healthy', 240);
       assert.deepEqual(await restarts(at), [0, 0, 0]);
+      await untilRouted(at, 'm');
       await sql(
         at,
         'm',
@@ -59,6 +64,7 @@ describe('a cluster of real servers', { concurrency: 1 }, () => {
       await at.kubectl('scale', 'mysql', 'm', '--replicas=1');
       await at.until('m', 'Healthy', 240);
       assert.deepEqual((await at.get('mysql', 'm')).status.nodes, ['m-0']);
+      await untilRouted(at, 'm', 'm-read');
       assert.equal((await sql(at, 'm', 'SELECT COUNT(*) FROM d.t', 'm-read')).trim(), '2');
 
       await at.kubectl('scale', 'mysql', 'm', '--replicas=0');
@@ -66,6 +72,7 @@ describe('a cluster of real servers', { concurrency: 1 }, () => {
       await pollCluster('no pod', 120, async () => (await at.list('pod')).length === 0);
       await at.kubectl('scale', 'mysql', 'm', '--replicas=1');
       await at.until('m', 'Healthy', 180);
+      await untilRouted(at, 'm');
       assert.equal((await sql(at, 'm', 'SELECT COUNT(*) FROM d.t')).trim(), '2');
     },
     { minutes: 20 },
@@ -105,6 +112,7 @@ describe('a cluster of real servers', { concurrency: 1 }, () => {
       const wanted = realMysql('kept', { size: 1 });
       await at.apply(wanted);
       await at.until('kept', 'Healthy', 180);
+      await untilRouted(at, 'kept');
       await sql(at, 'kept', 'CREATE DATABASE kept');
       const secret = (await at.get('secret', 'kept-credentials')).data;
       await at.kubectl('delete', 'mysql', 'kept', '--timeout=30s');
@@ -113,6 +121,7 @@ describe('a cluster of real servers', { concurrency: 1 }, () => {
       await at.apply(wanted);
       await at.until('kept', 'Healthy', 180);
       assert.deepEqual((await at.get('secret', 'kept-credentials')).data, secret);
+      await untilRouted(at, 'kept');
       assert.match(await sql(at, 'kept', 'SHOW DATABASES'), /^kept$/m);
     },
   );
