@@ -3,13 +3,14 @@ import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { type E2eTest, e2eTest } from '../support/e2e.ts';
 import { pollCluster } from '../support/kubectl.ts';
+import { inMember } from '../support/members.ts';
 import { atZero, resyncNow } from '../support/operator.ts';
 import { realMysql } from '../support/samples.ts';
 
 /** Runs a statement through a Service, as an application does, with the mysql client in a member's pod. */
 const sql = (at: E2eTest, name: string, statement: string, service = name): Promise<string> => {
   const client = `MYSQL_PWD=$(</etc/mysql-credentials/root-password) mysql --no-defaults -h ${service} -uroot -NBe "$1"`;
-  return at.kubectl('exec', `${name}-0`, '-c', 'mysqld', '--', 'bash', '-c', client, 'bash', statement);
+  return inMember(at, `${name}-0`, client, statement);
 };
 
 /** Waits until a Service accepts a login, because kube-proxy may learn of a new pod just after `Healthy`. */
