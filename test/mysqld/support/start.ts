@@ -4,7 +4,9 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { eventually } from '../../support/eventually.ts';
+import { messageOf } from '../../../src/util/error-message.ts';
+import { type Defined, eventually } from '../../support/eventually.ts';
+import { isProgrammingError } from '../../support/programming-error.ts';
 import { INSTALLED } from './installation.ts';
 import { sqlAs } from './pod.ts';
 
@@ -14,6 +16,14 @@ const MAIN = TEST_BUNDLES
   : join(import.meta.dirname, '../../../src/dev/local/main.ts');
 
 type Line = Readonly<Record<string, unknown>>;
+
+/**
+ * The timeout of a wait for the operator. One wait can span several starts of servers, such as a rolling
+ * update and then a backup, which take minutes beside the other test files.
+ */
+const TIMEOUT_SECONDS = 400;
+/** How many of the latest reconciles and Job steps a failed wait shows. */
+const SHOWN_STEPS = 20;
 
 export class Start {
   readonly lines: Line[] = [];
@@ -43,12 +53,36 @@ export class Start {
     return this.#child.pid ?? assert.fail('it did not start');
   }
 
+  get #hasEnded(): boolean {
+    return this.#child.exitCode !== null || this.#child.signalCode !== null;
+  }
+
+  /**
+   * Repeats `check` while the process runs. The error lists the latest reconciles and Job steps with their
+   * times, which tell a stalled operator from a slow one.
+   */
+  async #waitFor<T extends Defined>(what: string, check: () => Promise<T | false>): Promise<T> {
+    const checkWhileRunning = async (): Promise<T | false> => {
+      assert.ok(!this.#hasEnded, `the process ended during the wait for this: ${what}`);
+      return check();
+    };
+    const isFatal = (error: unknown): boolean => this.#hasEnded || isProgrammingError(error);
+    try {
+      return await eventually(what, TIMEOUT_SECONDS, checkWhileRunning, { isFatal });
+    } catch (error) {
+      const steps = this.lines.filter((line) => 'pass' in line || 'job' in line).slice(-SHOWN_STEPS);
+      throw new Error([messageOf(error), ...steps.map((step) => JSON.stringify(step))].join('\n'), {
+        cause: error,
+      });
+    }
+  }
+
   /** Waits for the first JSON line of output that has this key and satisfies `isIt`, and returns it. */
   reported(key: string, isIt: (line: Line) => boolean = () => true): Promise<Line> {
-    return eventually(`a line with ${key}`, 150, async () => {
-      assert.equal(this.#child.exitCode, null, 'it has ended');
-      return this.lines.find((line) => key in line && isIt(line)) ?? false;
-    });
+    return this.#waitFor(
+      `a line with ${key}`,
+      async () => this.lines.find((line) => key in line && isIt(line)) ?? false,
+    );
   }
 
   async sql(mysql: string, ...statements: string[]): Promise<Record<string, unknown>[]> {
@@ -69,14 +103,15 @@ export class Start {
   /** Presses a button on the status page, and retries until the action is accepted. */
   async press(button: string): Promise<void> {
     const { page } = await this.reported('page');
-    await eventually(`${button} is possible`, 120, async () => {
+    await this.#waitFor(`${button} is possible`, async () => {
       const answer = await fetch(`${page}do/${button}`, { method: 'POST', body: 'default/mysql-sample' });
-      return answer.ok;
+      assert.ok(answer.ok, await answer.text());
+      return true;
     });
   }
 
   async end(signal: NodeJS.Signals): Promise<void> {
-    if (this.#child.exitCode !== null || this.#child.signalCode !== null) return;
+    if (this.#hasEnded) return;
     const ended = once(this.#child, 'exit');
     this.#child.kill(signal);
     await ended;
