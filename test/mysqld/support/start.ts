@@ -1,10 +1,10 @@
 /** Runs `npm start` with real servers as a child process. */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { messageOf } from '../../../src/util/error-message.ts';
+import { ended, hasEnded } from '../../support/child-process.ts';
 import { type Defined, eventually } from '../../support/eventually.ts';
 import { isProgrammingError } from '../../support/programming-error.ts';
 import { INSTALLED } from './installation.ts';
@@ -53,20 +53,16 @@ export class Start {
     return this.#child.pid ?? assert.fail('it did not start');
   }
 
-  get #hasEnded(): boolean {
-    return this.#child.exitCode !== null || this.#child.signalCode !== null;
-  }
-
   /**
    * Repeats `check` while the process runs. The error lists the latest reconciles and Job steps with their
    * times, which tell a stalled operator from a slow one.
    */
   async #waitFor<T extends Defined>(what: string, check: () => Promise<T | false>): Promise<T> {
     const checkWhileRunning = async (): Promise<T | false> => {
-      assert.ok(!this.#hasEnded, `the process ended during the wait for this: ${what}`);
+      assert.ok(!hasEnded(this.#child), `the process ended during the wait for this: ${what}`);
       return check();
     };
-    const isFatal = (error: unknown): boolean => this.#hasEnded || isProgrammingError(error);
+    const isFatal = (error: unknown): boolean => hasEnded(this.#child) || isProgrammingError(error);
     try {
       return await eventually(what, TIMEOUT_SECONDS, checkWhileRunning, { isFatal });
     } catch (error) {
@@ -110,10 +106,7 @@ export class Start {
     });
   }
 
-  async end(signal: NodeJS.Signals): Promise<void> {
-    if (this.#hasEnded) return;
-    const ended = once(this.#child, 'exit');
-    this.#child.kill(signal);
-    await ended;
+  end(signal: NodeJS.Signals): Promise<void> {
+    return ended(this.#child, signal);
   }
 }
